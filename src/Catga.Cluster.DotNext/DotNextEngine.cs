@@ -43,8 +43,11 @@ internal sealed class DotNextEngine : LifecycleService, IClusterEngine, IOutlast
         IHostApplicationLifetime lifetime,
         ILogger<DotNextEngine> logger)
     {
-        (_transport, _raft, _failures) = (transport, transport.Cluster, failures);
-        (_lifetime, _logger) = (lifetime, logger);
+        _transport = transport;
+        _raft = transport.Cluster;
+        _failures = failures;
+        _lifetime = lifetime;
+        _logger = logger;
         _endpoint = transport.FindEndpoint(transport.LocalAddress, ReadOnlyDictionary<string, string>.Empty)
             ?? cluster.Value.LocalNodeEndpoint;
         _subscribers = new SubscriberNotifier<DotNextEngine>(keepsAll: false, logger);

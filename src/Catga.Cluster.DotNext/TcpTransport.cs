@@ -22,7 +22,9 @@ internal sealed class TcpTransport : IDotNextTransport
     public TcpTransport(
         RaftCluster raft, RaftCluster.TcpConfiguration node, ListeningCheck listening, bool allowsUnauthenticated)
     {
-        (_raft, _node, _listening) = (raft, node, listening);
+        _raft = raft;
+        _node = node;
+        _listening = listening;
         bool isLoopback = GetHostEndPoint(node) is IPEndPoint bound && Loopback.IsLocalHost(bound.Address.ToString());
         _acceptsAnyone = !isLoopback && node.SslOptions?.ServerOptions.ClientCertificateRequired != true;
         if (_acceptsAnyone && !allowsUnauthenticated)

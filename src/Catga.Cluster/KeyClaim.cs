@@ -49,7 +49,8 @@ public sealed class KeyClaim : IAsyncDisposable
 
         public FencedScope(CommandScope? commands, KeyFence fence)
         {
-            (_commands, _outer) = (commands, commands?.Context.Fence);
+            _commands = commands;
+            _outer = commands?.Context.Fence;
             Apply(fence.WithSender(_outer));
         }
 

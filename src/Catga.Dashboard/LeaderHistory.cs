@@ -14,7 +14,8 @@ internal sealed class LeaderHistory
 
     public LeaderHistory(TimeProvider clock, IClusterEngine? engine = null)
     {
-        (_engine, _clock) = (engine, clock);
+        _engine = engine;
+        _clock = clock;
         _ = engine?.OnChanged(Record); // The subscription ends with the engine.
         Record();
     }

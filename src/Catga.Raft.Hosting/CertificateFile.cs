@@ -39,7 +39,8 @@ public sealed class CertificateFile
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
         ArgumentException.ThrowIfNullOrEmpty(keyPath);
-        (_path, _keyPath) = (path, keyPath);
+        _path = path;
+        _keyPath = keyPath;
         _certificate = LoadedCertificate.From(ReadText(path), ReadText(keyPath));
     }
 

@@ -34,7 +34,9 @@ internal sealed class DatabaseLeaseStore : ILeaseStore, ISessionLocks, IDisposab
         DatabaseEngineOptions? options = null,
         ThreadPoolStarvationMonitor? pool = null)
     {
-        (_database, _heartbeat, _pool) = (database, heartbeat, pool);
+        _database = database;
+        _heartbeat = heartbeat;
+        _pool = pool;
         _statementTimeout = LeaseAcquisitionPolicy.RenewalOf((options ?? new()).Lease);
         using AsyncServiceScope scope = database.Open(out DbContext context);
         TableCreation.RequireTables(context);

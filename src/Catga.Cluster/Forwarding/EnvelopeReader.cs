@@ -40,7 +40,8 @@ internal static class EnvelopeReader
 
     public static ForwardedCommandResponse ReadResponse(ReadOnlySpan<byte> json)
     {
-        (ForwardedCommandResponse response, ForwardedOutcome? outcome) = (new(), null);
+        ForwardedCommandResponse response = new();
+        ForwardedOutcome? outcome = null;
         Utf8JsonReader reader = new(json, AnyPayload);
         Span<char> name = stackalloc char[MaxNameLength];
         Require(reader.Read() && reader.TokenType == JsonTokenType.StartObject);
@@ -69,7 +70,9 @@ internal static class EnvelopeReader
 
     private static ForwardedCommand ReadCommand(ref Utf8JsonReader reader, ReadOnlySpan<byte> json)
     {
-        (ForwardedCommand command, bool hasId, bool hasTimeout) = (new(), false, false);
+        ForwardedCommand command = new();
+        bool hasId = false;
+        bool hasTimeout = false;
         Span<char> name = stackalloc char[MaxNameLength];
         while (TryReadName(ref reader, name, out int length))
         {

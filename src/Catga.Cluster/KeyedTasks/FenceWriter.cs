@@ -33,7 +33,10 @@ internal sealed class FenceWriter
     /// <param name="clock">The clock of this node.</param>
     public FenceWriter(IKeyFences store, SemaphoreSlim slots, TimeSpan removalTimeout, TimeProvider clock)
     {
-        (_store, _slots, _removalTimeout, _clock) = (store, slots, removalTimeout, clock);
+        _store = store;
+        _slots = slots;
+        _removalTimeout = removalTimeout;
+        _clock = clock;
         (_raises, _singleRaises) = (new(MaxPerBatch, slots, RaiseAllAsync), new(1, slots, RaiseAllAsync));
         (_removals, _singleRemovals) = (new(MaxPerBatch, slots, RemoveAllAsync), new(1, slots, RemoveAllAsync));
     }

@@ -54,7 +54,8 @@ internal sealed class KeySourceCache(KeyedTaskDefinition task, KeyedTaskServices
                 KeyedTaskLog.Refused(shared.Logger, refusal.Text);
             if (listed.Keys.Count == 0 && _lastList is { Keys.Count: > 0 and var before })
                 KeyedTaskLog.SourceIsEmpty(shared.Logger, task.Name, before);
-            (_lastList, _failure) = (listed, null);
+            _lastList = listed;
+            _failure = null;
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {

@@ -163,7 +163,8 @@ internal sealed class KeyedTaskHost(
         CancellationToken leaving = _leavingSource.Token;
         while (!leaving.IsCancellationRequested)
         {
-            (Task changed, Task released) = (_changed.Next, shared.Locks.NextRelease);
+            Task changed = _changed.Next;
+            Task released = shared.Locks.NextRelease;
             TaskCompletionSource<bool>? hurried = Interlocked.Exchange(ref _hurried, null);
             await Task.WhenAll(_tasks.Select(task => task.ReleaseEndedAsync(cancellationToken))).ConfigureAwait(false);
             CatgaResult<KeyHoldersSnapshot> view = await shared.Locks.ReadAsync(leaving).ConfigureAwait(false);

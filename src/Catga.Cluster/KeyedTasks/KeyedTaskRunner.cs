@@ -35,7 +35,9 @@ internal sealed class KeyedTaskRunner : IDisposable
     public KeyedTaskRunner(
         KeyedTaskDefinition task, string key, LockLease held, bool isPaused, KeyedTaskServices shared)
     {
-        (_task, _services, HeldLock) = (task, shared, held);
+        _task = task;
+        _services = shared;
+        HeldLock = held;
         _fence = new(task.Name, key, held.FencingToken.Value);
         _downSince = shared.Clock.GetTimestamp();
         if (isPaused)
@@ -95,7 +97,8 @@ internal sealed class KeyedTaskRunner : IDisposable
         {
             if (_endedAt is not null)
                 return;
-            (_endedAt, _isRemoved) = (_services.Clock.GetTimestamp(), isRemoved);
+            _endedAt = _services.Clock.GetTimestamp();
+            _isRemoved = isRemoved;
             LogCallbacks(_end.CancelAsync());
         }
     }
@@ -126,7 +129,8 @@ internal sealed class KeyedTaskRunner : IDisposable
     private void ForgetFailures()
     {
         Volatile.Write(ref _downSince, _services.Clock.GetTimestamp());
-        (_failures, _keepsFailing) = (0, false);
+        _failures = 0;
+        _keepsFailing = false;
     }
 
     private async Task RunAsync()
@@ -206,7 +210,9 @@ internal sealed class KeyedTaskRunner : IDisposable
     // Loading does not count as running. Otherwise, a load that fails slowly would never make the key move.
     private async Task LoadAsync(IStatefulKeyedTask task, CancellationToken cancellationToken)
     {
-        (_needsNewToken, _isLoading, _isRunning) = (true, true, false);
+        _needsNewToken = true;
+        _isLoading = true;
+        _isRunning = false;
         try
         {
             _services.OwnedKeys?.MarkCaller(
@@ -231,7 +237,8 @@ internal sealed class KeyedTaskRunner : IDisposable
         }
 
         await _services.Locks.ReleaseAsync([other], cancellationToken).ConfigureAwait(false);
-        (_fence, _needsNewToken) = (_fence with { Token = other.FencingToken.Value }, false);
+        _fence = _fence with { Token = other.FencingToken.Value };
+        _needsNewToken = false;
     }
 
     private ForwardedCommandResponse? FindRefusal() =>

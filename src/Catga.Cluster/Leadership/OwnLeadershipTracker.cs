@@ -85,7 +85,10 @@ internal sealed class OwnLeadershipTracker(
         lock (_lock)
         {
             if (_leadership is { } tracked && ReferenceEquals(tracked.LeadershipTerm, ended))
-                (resumed, _leadership) = (tracked, null);
+            {
+                resumed = tracked;
+                _leadership = null;
+            }
         }
 
         if (resumed is not null)

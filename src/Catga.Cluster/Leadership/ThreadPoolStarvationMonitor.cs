@@ -76,7 +76,8 @@ internal sealed class ThreadPoolStarvationMonitor : IThreadPoolWorkItem, IDispos
         }
         else
         {
-            (_isQueued, _lateTicks) = (true, 0);
+            _isQueued = true;
+            _lateTicks = 0;
             ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
         }
 

@@ -47,7 +47,8 @@ internal sealed class LeaderLease(
             return false;
         }
 
-        (Record, RenewedAt) = (taken, asked);
+        Record = taken;
+        RenewedAt = asked;
         RenewalGaps.RecordWrite(asked);
         Lease lease = new(taken.Epoch, () => Now, asked + policy.Leadership);
 
@@ -69,7 +70,8 @@ internal sealed class LeaderLease(
             TimeSpan asked = Now;
             if (await store.TryChangeAsync(held, next, cancellationToken).ConfigureAwait(false))
             {
-                (Record, RenewedAt) = (next, asked);
+                Record = next;
+                RenewedAt = asked;
                 RenewalGaps.RecordWrite(asked);
                 if (_lease!.TryRenew(asked + policy.Leadership))
                     return true;

@@ -39,7 +39,11 @@ internal sealed class LeaseEngine
         IServer? server = null)
     {
         _server = server;
-        (_store, _policy, _lifetime, _logger, _pool) = (store, policy, lifetime, logger, pool);
+        _store = store;
+        _policy = policy;
+        _lifetime = lifetime;
+        _logger = logger;
+        _pool = pool;
         _clock = clock?.Value ?? new DedicatedTimers(BootClock.Best);
         _runTask = new Lazy<Task>(BeginAsync);
         _subscribers = new SubscriberNotifier<LeaseEngine>(keepsAll: false, logger);
@@ -246,7 +250,12 @@ internal sealed class LeaseEngine
                 if (hasWatched && logged is not null)
                     LeaseLog.Recovered(_logger);
                 if (hasWatched)
-                    (latest, logged, _isFailing) = (null, null, false);
+                {
+                    latest = null;
+                    logged = null;
+                    _isFailing = false;
+                }
+
                 delay = _policy.PollInterval;
             }
             catch (Exception failure) when (!_stopped.IsCancellationRequested)
@@ -294,7 +303,8 @@ internal sealed class LeaseEngine
     private void LogDuplicateNode()
     {
         NodeDescription? duplicate = _elector.IsListening ? _elector.DuplicateNode : null;
-        (NodeDescription? before, _duplicateNode) = (_duplicateNode, duplicate);
+        NodeDescription? before = _duplicateNode;
+        _duplicateNode = duplicate;
         if (duplicate is not null && duplicate.Machine != before?.Machine)
             LeaseLog.NameIsTaken(_logger, _policy.Self.NodeId, duplicate.Machine, duplicate.Endpoint);
     }

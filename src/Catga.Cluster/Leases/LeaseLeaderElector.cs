@@ -37,7 +37,10 @@ internal sealed class LeaseLeaderElector
     /// </summary>
     public LeaseLeaderElector(ILeaseStore store, LeaseAcquisitionPolicy policy, TimeProvider clock, Action changed)
     {
-        (_store, _policy, _clock, _onChanged) = (store, policy, clock, changed);
+        _store = store;
+        _policy = policy;
+        _clock = clock;
+        _onChanged = changed;
         _tracker = new LeaseTracker(clock);
         _leader = new LeaderLease(store, policy, _tracker, clock);
         _ownLease = new NodeLease(store, policy, _tracker, clock);

@@ -39,7 +39,8 @@ internal sealed class CallBatcher<TItem, TResult>(
         lock (_lock)
         {
             _waitingCalls.Enqueue(added);
-            (isFirst, _isStarting) = (!_isStarting, true);
+            isFirst = !_isStarting;
+            _isStarting = true;
         }
 
         if (isFirst)

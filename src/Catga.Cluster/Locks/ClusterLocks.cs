@@ -69,7 +69,8 @@ internal sealed class ClusterLocks(
     {
         Guid holder = Guid.NewGuid();
         LockLease? held = null;
-        (long countedFrom, bool wasLate) = (start, false);
+        long countedFrom = start;
+        bool wasLate = false;
         try
         {
             while (true)

@@ -34,7 +34,12 @@ internal sealed class FallbackLockRenewer
         TimeProvider clock,
         ILogger<FallbackLockRenewer> logger)
     {
-        (_engine, _service, _locks, _pool, _sender, _logger) = (engine, service, locks, pool, sender, logger);
+        _engine = engine;
+        _service = service;
+        _locks = locks;
+        _pool = pool;
+        _sender = sender;
+        _logger = logger;
         _clock = clock;
         pool.Ticked += OnTick;
     }

@@ -125,7 +125,11 @@ internal sealed class LockClient(
 
         bool wasRenewing;
         lock (_lock)
-            (wasRenewing, _isRenewing) = (_isRenewing, true);
+        {
+            wasRenewing = _isRenewing;
+            _isRenewing = true;
+        }
+
         if (!wasRenewing)
         {
             // The caller must not pass on its context, such as its transaction or its user.

@@ -19,7 +19,9 @@ internal sealed class ClusterMembership : IClusterMembership, IDisposable
 
     public ClusterMembership(IMediator mediator, IClusterEngine engine, TimeProvider clock)
     {
-        (_mediator, _engine, _clock) = (mediator, engine, clock);
+        _mediator = mediator;
+        _engine = engine;
+        _clock = clock;
         _subscription = engine.OnChanged(_changed.Fire);
     }
 

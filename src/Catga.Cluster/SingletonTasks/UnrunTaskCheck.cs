@@ -94,7 +94,8 @@ internal sealed class UnrunTaskCheck(
 
     private void Record(string leader, string[] missing)
     {
-        (string[] before, tasks.MissingOnLeader) = (tasks.MissingOnLeader, missing);
+        string[] before = tasks.MissingOnLeader;
+        tasks.MissingOnLeader = missing;
         foreach (string name in missing.Except(before, StringComparer.Ordinal))
             UnrunTaskLog.Missing(logger, name, leader);
         foreach (string name in before.Except(missing, StringComparer.Ordinal))

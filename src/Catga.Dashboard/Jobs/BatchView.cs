@@ -13,7 +13,8 @@ internal static class BatchView
     /// <summary>Describes a batch. <paramref name="next"/> is its first pending item, if that is known.</summary>
     public static ListItem Describe(JobRun run, ListItem item, ListItem? next)
     {
-        (StoredBatch batch, RunBatchStatus status) = (StoredBatch.Read(run), BatchRuns.ReadStatus(run));
+        StoredBatch batch = StoredBatch.Read(run);
+        RunBatchStatus status = BatchRuns.ReadStatus(run);
         int ended = status.Total - status.Pending;
         ListItem? awaited = next?.State is ItemState.Waiting or ItemState.Retried ? next : null;
         string reason = (status, awaited) switch

@@ -19,7 +19,8 @@ internal sealed class BulkActions
 
     public BulkActions(NodeReports reports, NodeQueryRunner queries, TimeProvider clock)
     {
-        (_queries, _clock) = (queries, clock);
+        _queries = queries;
+        _clock = clock;
         reports.Add(Report, () => JsonSerializer.Serialize(ReadOwn(), ListJson.Default.BulkActionArray));
     }
 

@@ -14,7 +14,8 @@ internal sealed partial class ViewerLinks
     /// <summary>Reads the templates, and throws if one is invalid.</summary>
     public ViewerLinks(IConfiguration? configuration)
     {
-        (DashboardLinkSettings settings, SettingsSection section) = (new(), DashboardLinkSettings.Section);
+        DashboardLinkSettings settings = new();
+        SettingsSection section = DashboardLinkSettings.Section;
         if (configuration is not null)
             _ = section.Read(configuration.GetSection(section.Path), settings);
         Add(nameof(settings.Logs), settings.Logs?.Trim());

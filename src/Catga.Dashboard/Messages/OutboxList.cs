@@ -31,7 +31,9 @@ internal sealed class OutboxList(IOutboxList store, OutboxActionExecutor executo
             return mistake;
 
         List<ListItem> items = [];
-        (long began, long last, int searched) = (clock.GetTimestamp(), search.From, 0);
+        long began = clock.GetTimestamp();
+        long last = search.From;
+        int searched = 0;
         int batchSize = search is { Text: null, Tenant: null } ? IRunOrMessageList.PartSize + 1 : BatchSize;
         await foreach (ListedMessage each in ReadAsync(search, batchSize, cancellationToken).ConfigureAwait(false))
         {

@@ -73,7 +73,12 @@ internal sealed class CachedStatistic<T>(
 
             // No page was open, so the last result is stale.
             if (idle > _cacheTime + FailureThreshold)
-                (_value, _error, _unansweredSince) = (null, null, null);
+            {
+                _value = null;
+                _error = null;
+                _unansweredSince = null;
+            }
+
             _mustRead = false;
             _unansweredSince ??= clock.GetTimestamp();
 

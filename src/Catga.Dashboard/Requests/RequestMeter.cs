@@ -25,7 +25,8 @@ internal sealed class RequestMeter : IObserver<KeyValuePair<string, object?>>, I
 
     public RequestMeter(CommandScope commands, NodeReports reports, TimeProvider clock)
     {
-        (_commands, _clock) = (commands, clock);
+        _commands = commands;
+        _clock = clock;
         _listener.InstrumentPublished = static (instrument, listener) =>
         {
             if (instrument.Name == CatgaTelemetry.RequestDuration)

@@ -33,7 +33,8 @@ internal sealed class TrackedEntries(DbContext context)
     internal static T WithoutDetection<T>(DbContext context, Func<T> use)
     {
         ChangeTracker tracker = context.ChangeTracker;
-        (bool wasEnabled, tracker.AutoDetectChangesEnabled) = (tracker.AutoDetectChangesEnabled, false);
+        bool wasEnabled = tracker.AutoDetectChangesEnabled;
+        tracker.AutoDetectChangesEnabled = false;
         try
         {
             return use();

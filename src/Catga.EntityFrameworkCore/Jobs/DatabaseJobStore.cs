@@ -42,8 +42,12 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         _lease =
             new(database, heartbeat, options, clock, logger) { Resource = FenceName.Jobs, StopsIfRenewalFails = false };
         _lease.Register();
-        (_database, _current, _primary, _notifications) = (database, current, primary, notifications);
-        (_callers, ReplyWindow) = (callers, options.Value.ReplyWindow);
+        _database = database;
+        _current = current;
+        _primary = primary;
+        _notifications = notifications;
+        _callers = callers;
+        ReplyWindow = options.Value.ReplyWindow;
         using AsyncServiceScope scope = database.Open(out DbContext context);
         TableCreation.RequireTables(context);
         EnqueueAndClaimBatcher? batcher = new BatchingCapabilities(context).CanShareSession ? new(database) : null;

@@ -138,7 +138,8 @@ internal sealed class DatabaseQueueStore(ApplicationDatabase database, CurrentTr
     {
         // A later poll finds a run that is locked now. Decisions about keys need all runs.
         bool maySkip = isPoll || query is { Stage: RunStage.Ready, Keys: null, IsOfHolders: false, IsOfOpen: false };
-        (string queue, int stage) = (query.Queue, (int)query.Stage);
+        string queue = query.Queue;
+        int stage = (int)query.Stage;
         IQueryable<WorkRow> rows =
             TableStatements.Query<WorkRow>(context, maySkip ? context.Dialect().SkipLocked : null).AsNoTracking();
         rows = query.IsOfHolders

@@ -51,7 +51,8 @@ internal sealed class QueueCursor
     {
         lock (_lock)
         {
-            (DateTimeOffset earliest, _earliest) = (Position, DateTimeOffset.MaxValue);
+            DateTimeOffset earliest = Position;
+            _earliest = DateTimeOffset.MaxValue;
             return earliest;
         }
     }

@@ -94,7 +94,8 @@ internal sealed class RunClaimer(
     private Statement CreateAddAndClaim(DbContext context, BatchTable table, JobRun run, NewRunClaimRequest request)
     {
         const string Time = nameof(WorkRow.StartAt);
-        (var dialect, var row) = ((IBatchDialect)context.Dialect(), WorkRow.Create(run));
+        var dialect = (IBatchDialect)context.Dialect();
+        var row = WorkRow.Create(run);
         DateTimeOffset from =
             SkipBacklog(request.Due, _cursors.GetValueOrDefault(row.Queue)?.Position ?? DateTimeOffset.MinValue);
         return table.Create(

@@ -44,7 +44,10 @@ internal static class RunQueries
         if (search.Text?.ToLowerInvariant() is { } text)
         {
             string[] forms = search.Escape();
-            (string escaped, string small, string capitals, string title) = (forms[0], forms[1], forms[2], forms[3]);
+            string escaped = forms[0];
+            string small = forms[1];
+            string capitals = forms[2];
+            string title = forms[3];
             runs = runs.Where(run => run.Content.ToLower().Contains(escaped)
                 || (run.Message + " " + run.Job + " " + run.Error).ToLower().Contains(text)
                 || (text != escaped && (run.Content.ToLower().Contains(text) || run.Content.ToLower().Contains(small)

@@ -19,7 +19,9 @@ internal sealed class WorkerHeartbeatStore : IHeartbeatStore, IHeartbeatParticip
 
     internal WorkerHeartbeatStore(ProcessHeartbeat heartbeat, TimeSpan? lease, TimeProvider clock)
     {
-        (_heartbeat, Lease, _clock) = (heartbeat, lease, clock);
+        _heartbeat = heartbeat;
+        Lease = lease;
+        _clock = clock;
         heartbeat.Worker = this;
     }
 
@@ -47,7 +49,8 @@ internal sealed class WorkerHeartbeatStore : IHeartbeatStore, IHeartbeatParticip
         Request request = new(worker, progress);
         while (request.Claims is null)
         {
-            (_request, _needsConnection) = (request, true);
+            _request = request;
+            _needsConnection = true;
             await _heartbeat.BeatNowAsync(_answered.Next, cancellationToken).ConfigureAwait(false);
         }
 

@@ -25,7 +25,8 @@ internal sealed class ConnectionPoolerMonitor
     public ConnectionPoolerMonitor(
         StalledWorkMonitor monitor, ILogger<ProcessHeartbeat> logger, BackgroundConnections? connections = null)
     {
-        (_logger, _connections) = (logger, connections);
+        _logger = logger;
+        _connections = connections;
         monitor.ProblemSources.Enqueue(() => _waits.Find(failures: 1, TimeSpan.Zero).Select(_ => Problem));
     }
 

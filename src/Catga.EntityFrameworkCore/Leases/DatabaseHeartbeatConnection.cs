@@ -31,7 +31,10 @@ internal sealed class DatabaseHeartbeatConnection(ApplicationDatabase database, 
     {
         await TableSchemaCheck.ConnectAsync(context, cancellationToken).ConfigureAwait(false);
         if (_session is { } session && ReferenceEquals(session.Context, context))
-            (session.HasConnected, _isCutOff) = (true, false);
+        {
+            session.HasConnected = true;
+            _isCutOff = false;
+        }
     }
 
     /// <summary>Records that the connection works. Any further delay in this heartbeat is a wait for a lock.</summary>

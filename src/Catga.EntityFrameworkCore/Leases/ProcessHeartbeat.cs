@@ -128,7 +128,8 @@ internal sealed class ProcessHeartbeat(
             TaskCompletionSource<Exception?>? requested;
             lock (_lock)
             {
-                (requested, _requestedBeat) = (_requestedBeat, null);
+                requested = _requestedBeat;
+                _requestedBeat = null;
                 _isRunning = requested is not null || KeepsConnection || IsConnected || HeldLeases.Length > 0;
                 if (!_isRunning)
                     return;
@@ -148,7 +149,8 @@ internal sealed class ProcessHeartbeat(
     /// <summary>Waits for the next heartbeat. Returns the delay, excluding time when this process was frozen.</summary>
     private async Task<TimeSpan> WaitForNextBeatAsync(CancellationToken cancellationToken)
     {
-        (Task woken, long start) = (_woken.Next, clock.GetTimestamp());
+        Task woken = _woken.Next;
+        long start = clock.GetTimestamp();
         if (Volatile.Read(ref _requestedBeat) is not null)
             return TimeSpan.Zero;
 
@@ -195,7 +197,8 @@ internal sealed class ProcessHeartbeat(
     private async Task BeatAsync(
         DbContext context, bool isConnected, TimeSpan waited, CancellationToken cancellationToken)
     {
-        (long start, HeldLease[] held) = (clock.GetTimestamp(), HeldLeases);
+        long start = clock.GetTimestamp();
+        HeldLease[] held = HeldLeases;
         if (!SessionTag.IsSupported(context))
             _monitorsOthers = false;
         if (!KeepsConnection && held.Length == 0)

@@ -37,7 +37,8 @@ internal sealed class FirstOutboxRows
         _rows = [.. _rows.OrderBy(static row => row.Position)];
         while (_rows is [.., var last] && _bytes - last.Payload.Length >= MemoryBudget.OfReader)
         {
-            (_bytes, _firstDropped) = (_bytes - last.Payload.Length, last.Position);
+            _bytes = _bytes - last.Payload.Length;
+            _firstDropped = last.Position;
             _rows.RemoveAt(_rows.Count - 1);
         }
 

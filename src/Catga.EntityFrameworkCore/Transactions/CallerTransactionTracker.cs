@@ -102,7 +102,8 @@ internal sealed class PendingWakeUps : IDisposable
 
     public void Dispose()
     {
-        (Action? wake, Wake) = (Wake, null);
+        Action? wake = Wake;
+        Wake = null;
         wake?.Invoke();
     }
 }

@@ -102,8 +102,10 @@ internal sealed class EnqueueAndClaimBatcher(ApplicationDatabase database)
     private async Task SendAllAsync(DbContext context, object sender)
     {
         await TableSchemaCheck.ConnectAsync(context, CancellationToken.None).ConfigureAwait(false);
-        (var dialect, DbConnection connection) = ((IBatchDialect)context.Dialect(), context.Database.GetDbConnection());
-        (long start, bool prepares) = (Stopwatch.GetTimestamp(), false);
+        var dialect = (IBatchDialect)context.Dialect();
+        DbConnection connection = context.Database.GetDbConnection();
+        long start = Stopwatch.GetTimestamp();
+        bool prepares = false;
         try
         {
             for (int sent = 1; Stopwatch.GetElapsedTime(start) < ConnectionLifetime; sent++)

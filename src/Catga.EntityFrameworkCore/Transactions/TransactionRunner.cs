@@ -212,7 +212,8 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
             ? await outer.NestedSaver.BeginAsync(requestType, cancellationToken).ConfigureAwait(false)
             : null;
         _sender.Value!.UnsavedAtStart = before ?? [];
-        (int replies, int conflicts) = (outer.Replies.Count, _contexts.ConflictCount);
+        int replies = outer.Replies.Count;
+        int conflicts = _contexts.ConflictCount;
         int failures = outer.Saver.FailureCount;
         UnitOfWorkCheckpoint checkpoint =
             new(outer, requestType, attempt: null) { OnUndone = outer.NestedSaver.CreateSavepoint([]) };

@@ -112,7 +112,8 @@ internal sealed class UnitOfWork(
     /// <summary>Begins the transaction if necessary, and makes sure that the next statement belongs to it.</summary>
     internal async Task RequireAsync(CancellationToken cancellationToken)
     {
-        (Exception? error, _lastDatabaseError) = (_lastDatabaseError, null);
+        Exception? error = _lastDatabaseError;
+        _lastDatabaseError = null;
         if (_state == UnitOfWorkState.Active && boundary.HasBegun
             && await boundary.HasEndedAsync(asksServer: error is not null).ConfigureAwait(false))
         {
@@ -266,7 +267,9 @@ internal sealed class UnitOfWork(
     /// <summary>Returns to the outer request. If the inner one is undone, forgets what it has added.</summary>
     internal void Leave(CheckpointState saved, bool isUndone)
     {
-        (Request, _runningAttempt, _onStarted) = (saved.Request, saved.Attempt, null);
+        Request = saved.Request;
+        _runningAttempt = saved.Attempt;
+        _onStarted = null;
         if (!isUndone)
             return;
 

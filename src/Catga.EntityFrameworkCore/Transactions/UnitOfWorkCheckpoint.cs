@@ -35,7 +35,8 @@ internal sealed class UnitOfWorkCheckpoint(UnitOfWork work, Type request, Handle
         OnUndone += work.Scope.DetachedEntities?.CreateSavepoint();
         UnitOfWork.CheckpointState saved = work.Enter(request, IsAttempt);
         _number = work.SavepointNumbers.Take();
-        (bool hasFailed, Exception? failure) = (false, null);
+        bool hasFailed = false;
+        Exception? failure = null;
         try
         {
             // An attempt runs even if it is cancelled, and does not take a connection before its handler needs one.

@@ -40,7 +40,8 @@ internal sealed class MethodBody(FileConversion file, MethodDeclarationSyntax de
             return;
         }
 
-        (string outer, string inner) = (file.Break(declaration.SpanStart), file.Break(declaration.SpanStart, 1));
+        string outer = file.Break(declaration.SpanStart);
+        string inner = file.Break(declaration.SpanStart, 1);
         var gap = TextSpan.FromBounds(declaration.ParameterList.Span.End, arrow.Expression.SpanStart);
         bool hasComment = file.Text.ToString(gap).Trim() != "=>";
         file.Edits.Replace(hasComment ? arrow.ArrowToken.Span : gap, hasComment ? "{" : $"{outer}{{{inner}");

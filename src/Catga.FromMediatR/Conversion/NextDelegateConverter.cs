@@ -21,7 +21,8 @@ internal sealed class NextDelegateConverter(
     internal void Convert(HandlerKind kind)
     {
         bool isStream = kind == HandlerKind.StreamBehavior;
-        (ParameterSyntax next, ParameterSyntax token) = (Declared(_next), Declared(_token));
+        ParameterSyntax next = Declared(_next);
+        ParameterSyntax token = Declared(_token);
         file.ConvertedNodes.Add(next);
         DocumentTypeParameter();
 

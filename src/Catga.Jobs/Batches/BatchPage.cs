@@ -12,7 +12,9 @@ internal sealed record BatchPage(Guid BatchId, string Items)
     /// <summary>Replaces items with pages. A large item stays as it is, so that the store checks its size.</summary>
     internal static IEnumerable<JobRun> Pack(JobRun batch, JobRun[] items)
     {
-        (List<JobRun> page, int bytes, int nextIndex) = ([], 0, items.Length + 1);
+        List<JobRun> page = [];
+        int bytes = 0;
+        int nextIndex = items.Length + 1;
         foreach (JobRun item in items)
         {
             int size = JsonSerializer.SerializeToUtf8Bytes(item, BatchJson.Default.JobRun).Length;
@@ -34,7 +36,8 @@ internal sealed record BatchPage(Guid BatchId, string Items)
         JobRun ClosePage()
         {
             string content = new BatchPage(batch.Id, "").WriteWith(page);
-            (page, bytes) = ([], 0);
+            page = [];
+            bytes = 0;
             return batch with
             {
                 Id = StoredBatch.IdAt(items[0].Id, nextIndex++),

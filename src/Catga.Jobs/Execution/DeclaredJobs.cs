@@ -31,7 +31,8 @@ internal sealed class DeclaredJobs
         TimeProvider clock,
         ILogger<DeclaredJobs> logger)
     {
-        (_clock, _logger) = (clock, logger);
+        _clock = clock;
+        _logger = logger;
         foreach (CommandTarget command in commands.All)
         {
             if (command.HandlerType.GetCustomAttribute<ScheduleAttribute>() is { } schedule)

@@ -27,10 +27,12 @@ internal sealed class RunCommandSender(
     internal async Task<AttemptOutcome> SendAsync(
         ActiveRun active, BackgroundHandlerDescriptor handler, LeadershipTerm? leadership)
     {
-        (JobRun run, CommandTarget target) = (active.Run, handler.Target);
+        JobRun run = active.Run;
+        CommandTarget target = handler.Target;
         byte[] content = Encoding.UTF8.GetBytes(run.Content);
         RedeliveryPolicy policy = BackgroundHandlerRegistry.RedeliveryOf(run, target);
-        (CatgaResult<object?>? answer, object? command) = (null, null);
+        CatgaResult<object?>? answer = null;
+        object? command = null;
         CommandOutcome<object?> outcome = await executor.ExecuteAsync(
             new(target, commands.Describe(run, handler, policy, content), content)
             {

@@ -97,7 +97,8 @@ internal sealed class RunChangeHandler(
 
             // Concurrent retries of items take turns with their batch, so only rounds without any progress count.
             long version = changes.Runs.Where(BatchRuns.IsBatch).Sum(batch => batch.Version);
-            (stalls, seen) = (version == seen ? stalls + 1 : stalls, version);
+            stalls = version == seen ? stalls + 1 : stalls;
+            seen = version;
         }
 
         return JobChangeHandler.KeepsChanging;

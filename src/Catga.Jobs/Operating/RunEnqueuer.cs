@@ -29,7 +29,8 @@ internal sealed class RunEnqueuer(
         CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(commands);
-        (IRequest<TResponse>[] all, Guid[]? chosen) = ([.. commands], ids?.ToArray());
+        IRequest<TResponse>[] all = [.. commands];
+        Guid[]? chosen = ids?.ToArray();
         if (chosen is not null && chosen.Length != all.Length)
             throw new ArgumentException($"There are {chosen.Length} IDs for {all.Length} commands.", nameof(ids));
 

@@ -23,7 +23,8 @@ internal static class MessageRunConverter
     {
         (MessageEnvelope envelope, MessageDelivery delivery, _) = arrived;
         Dictionary<string, string> headers = WithoutOwnHeaders(envelope.Headers);
-        (headers[JobRun.MessageIdHeader], headers[Name]) = (envelope.Id.ToString(), envelope.Name);
+        headers[JobRun.MessageIdHeader] = envelope.Id.ToString();
+        headers[Name] = envelope.Name;
         headers[Origin] = delivery.Origin;
         if (envelope.Key is { } key)
             headers[Key] = key;

@@ -42,7 +42,9 @@ internal sealed class Heartbeat(
                     else if (Connection is { } idle)
                         await idle.RestAsync().ConfigureAwait(false);
                     silence?.Dispose();
-                    (silence, hadProgress, hasFailed) = (null, hasProgress, false);
+                    silence = null;
+                    hadProgress = hasProgress;
+                    hasFailed = false;
                 }
                 catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
                 {

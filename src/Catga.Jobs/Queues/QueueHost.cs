@@ -140,7 +140,8 @@ internal sealed class QueueHost(
         for (long last = clock.GetTimestamp(); ;)
         {
             await access.PauseAsync(Step, clock, cancellationToken).ConfigureAwait(false);
-            (TimeSpan elapsed, last) = (clock.GetElapsedTime(last), clock.GetTimestamp());
+            TimeSpan elapsed = clock.GetElapsedTime(last);
+            last = clock.GetTimestamp();
             if (!access.IsHere)
             {
                 rescue.Forget();

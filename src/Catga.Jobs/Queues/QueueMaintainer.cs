@@ -32,7 +32,8 @@ internal sealed class QueueMaintainer(
         IReadOnlyList<QueueStatus>? beforeClockJump = now - metrics.ReadAt > ReadInterval * 3 ? metrics.Queues : null;
         await unreadable.CheckAsync(cancellationToken).ConfigureAwait(false);
         IReadOnlyList<QueueStatus> queues = await statusReader.ReadAsync(cancellationToken).ConfigureAwait(false);
-        (metrics.Queues, metrics.ReadAt) = (queues, now);
+        metrics.Queues = queues;
+        metrics.ReadAt = now;
         if (queues.Any(queue => queue.Name == BatchRuns.Queue))
             signals.Wake(BatchRuns.Queue);
         await health.CheckAsync(queues, beforeClockJump, now, cancellationToken).ConfigureAwait(false);

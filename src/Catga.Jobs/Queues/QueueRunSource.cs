@@ -174,7 +174,8 @@ internal sealed class QueueRunSource(
 
         // A failed request may still claim runs for this worker without its knowledge, even somewhat later.
         DateTimeOffset previousDeadline = _reconcileUntil;
-        (_reconcileUntil, _isDrained) = (now + ReconciliationWindow, false);
+        _reconcileUntil = now + ReconciliationWindow;
+        _isDrained = false;
         ExchangedRuns answer = await SendAsync(request, mustRead: false, cancellationToken).ConfigureAwait(false);
         List<JobRun> chosen = await ReleaseUnknownAsync(answer.Runs, cancellationToken).ConfigureAwait(false);
         _reconcileUntil = previousDeadline;

@@ -59,7 +59,8 @@ internal sealed class QueueStatusReader(
         QueueStatus queue, DateTimeOffset now, CancellationToken cancellationToken)
     {
         string subject = $"the queue {queue.Name}";
-        (List<string> unknown, List<string> problems) = ([], []);
+        List<string> unknown = [];
+        List<string> problems = [];
         JobRun? next = await FindNextAsync(queue.Name, [], now, cancellationToken).ConfigureAwait(false);
         queue = queue with { OldestDue = next is null ? null : RunMetrics.DueSince(next) };
         while (next is not null && handlers.Find(next.Message) is null && unknown.Count < MaxUnknownCommands)

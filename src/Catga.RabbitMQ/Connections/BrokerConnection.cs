@@ -100,7 +100,11 @@ internal sealed class BrokerConnection(
 
             bool wasConnected = _session.Task.IsCompleted;
             if (wasConnected)
-                (_session, consequence) = (CreatePromise(), "");
+            {
+                _session = CreatePromise();
+                consequence = "";
+            }
+
             failures = wasConnected ? 1 : failures + 1;
             await Task.Delay(ExponentialBackoff.Delay(failures, FirstBackoff, MaxBackoff), clock, cancellationToken)
                 .ConfigureAwait(false);

@@ -27,7 +27,8 @@ internal sealed class BrokerSession : IAsyncDisposable
     internal BrokerSession(
         IConnection connection, Func<CancellationToken, Task<IConnection?>> connect, Action<string?> report)
     {
-        (Connection, _connect) = (connection, connect);
+        Connection = connection;
+        _connect = connect;
         _publisher = new(connection, End, report);
         connection.ConnectionShutdownAsync += EndAsync;
     }

@@ -69,7 +69,8 @@ internal static class MassTransitFaultWriter
 
     private static void WriteCause(Utf8JsonWriter writer, Exception cause, int depth)
     {
-        (string type, string message) = ($"{cause.GetType()}", cause.Message);
+        string type = $"{cause.GetType()}";
+        string message = cause.Message;
 
         // For an exception thrown on another node, only the type and the description are known.
         if (cause is CatgaException { Error: { Code: CatgaErrorCodes.HandlerFailed } error }

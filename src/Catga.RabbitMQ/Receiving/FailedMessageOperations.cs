@@ -68,7 +68,8 @@ internal sealed class FailedMessageOperations(
     public async ValueTask<(int Waiting, int Retried)> CountWaitingAsync(CancellationToken cancellationToken)
     {
         _ = await connection.GetSessionAsync(cancellationToken).ConfigureAwait(false);
-        (int waiting, int delayed) = (0, retries.LocalCount);
+        int waiting = 0;
+        int delayed = retries.LocalCount;
         foreach (ConsumedQueue source in consumed.All)
             waiting += await queue.CountAsync(source.Queue, cancellationToken).ConfigureAwait(false);
         foreach (TimeSpan delay in queues.Delays)
@@ -117,7 +118,8 @@ internal sealed class FailedMessageOperations(
         RunExclusiveAsync(
             token =>
             {
-                (_cachedFailures, _cacheKey) = ([], default);
+                _cachedFailures = [];
+                _cacheKey = default;
                 int decided = 0;
                 return queue.OfferAsync(
                     message =>

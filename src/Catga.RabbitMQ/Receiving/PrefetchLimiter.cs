@@ -38,14 +38,20 @@ internal sealed class PrefetchLimiter(TimeSpan brokerTimeout, TimeSpan handlerTi
     internal void Reduce(int running)
     {
         lock (_lock)
-            (Prefetch, _quickInARow) = (int.Clamp(running, 1, int.Max(Prefetch / 2, 1)), 0);
+        {
+            Prefetch = int.Clamp(running, 1, int.Max(Prefetch / 2, 1));
+            _quickInARow = 0;
+        }
     }
 
     /// <summary>Reduces the prefetch count, so that messages of this size fill half of a reader's budget.</summary>
     internal void Fit(int bytes)
     {
         lock (_lock)
-            (Prefetch, _quickInARow) = (int.Clamp(CountFitting(bytes), 1, int.Max(Prefetch / 2, 1)), 0);
+        {
+            Prefetch = int.Clamp(CountFitting(bytes), 1, int.Max(Prefetch / 2, 1));
+            _quickInARow = 0;
+        }
     }
 
     /// <summary>Counts a message as done.</summary>
@@ -68,7 +74,8 @@ internal sealed class PrefetchLimiter(TimeSpan brokerTimeout, TimeSpan handlerTi
             if (_quickInARow < 4 * Prefetch)
                 return false;
 
-            (Prefetch, _quickInARow) = (int.Min(Prefetch * 2, _maxPrefetch), 0);
+            Prefetch = int.Min(Prefetch * 2, _maxPrefetch);
+            _quickInARow = 0;
             return true;
         }
     }

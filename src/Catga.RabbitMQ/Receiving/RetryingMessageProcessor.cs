@@ -174,7 +174,8 @@ internal sealed class RetryingMessageProcessor(
 
     private void Log(ReceivedDelivery received, HandlerFailure failure, int failedAttempts, TimeSpan? delay)
     {
-        (string name, Guid id) = (failure.Envelope.Name, failure.Envelope.Id);
+        string name = failure.Envelope.Name;
+        Guid id = failure.Envelope.Id;
         using IDisposable? scope = WorkLogScope
             .OfDelivery(id, name, $"queue {received.Queue}", failedAttempts, failure.Envelope.Headers).Begin(logger);
         Exception? thrown = failure.WasThrown ? failure.Cause : null;

@@ -32,7 +32,9 @@ internal sealed class Subscription
         BrokerSession session, IChannel channel, ConsumedQueue queue,
         Action<Subscription, BasicDeliverEventArgs> receive)
     {
-        (_session, _channel, _queue) = (session, channel, queue);
+        _session = session;
+        _channel = channel;
+        _queue = queue;
         Ended = Task.WhenAny(session.Ended, _closed.Task);
         AcknowledgementBatcher = new(channel, batchSize: int.Min(2 * queue.Limit, queue.Prefetch.Prefetch / 2), Fail);
         channel.ChannelShutdownAsync += ExplainAsync;

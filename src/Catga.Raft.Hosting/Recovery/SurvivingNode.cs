@@ -12,7 +12,8 @@ internal sealed class SurvivingNode : IDisposable
 
     private SurvivingNode(NodeStorage storage, StoredIdentity identity, LoadedState loaded, IReplicatedState state)
     {
-        (_storage, _state) = (storage, state);
+        _storage = storage;
+        _state = state;
         DurableState durable = loaded.Durable;
         Node = identity.Self.Node;
         Cluster = loaded.Founding.Id;

@@ -43,7 +43,8 @@ internal sealed class Applier(NodeServices services, SnapshotTaker snapshots, Ac
                 $"The snapshot of entry {point.Index} could not be restored.", exception);
         }
 
-        (_configuration, _appliedTerm) = (point.Configuration, point.Term);
+        _configuration = point.Configuration;
+        _appliedTerm = point.Term;
         Volatile.Write(ref _appliedIndex, point.Index.Value);
         snapshots.Reset();
         configured(point.Configuration);

@@ -29,10 +29,13 @@ internal sealed class ConsensusRunner : IDriverEnvironment
     public ConsensusRunner(
         NodeServices services, Applier applier, LeadershipLease lease, MemberId self, DurableState durable)
     {
-        (_services, _applier, _lease) = (services, applier, lease);
+        _services = services;
+        _applier = applier;
+        _lease = lease;
         _lag = new LagTracker(services);
         _driver = new RaftDriver(new RaftNode(self, services.Settings(), durable), this);
-        (Status, _now) = (_driver.Node.Status, services.Now);
+        Status = _driver.Node.Status;
+        _now = services.Now;
 
         // The upper bits are random, so that no id is used again after a restart or by another node.
         _nextId = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))) & 0x7FFF_FFFF_0000_0000;

@@ -25,7 +25,10 @@ internal sealed class EventLoop
         NodeServices services, NodeMembershipCoordinator membership, LeadershipLease lease,
         StatusPublisher statusPublisher)
     {
-        (_services, _membership, _lease, _statusPublisher) = (services, membership, lease, statusPublisher);
+        _services = services;
+        _membership = membership;
+        _lease = lease;
+        _statusPublisher = statusPublisher;
         _now = () => services.Now;
         _thread = new Thread(Run) { Name = "raft driver", IsBackground = true, Priority = ThreadPriority.AboveNormal };
         services.EventQueue.SetIterationHandler(

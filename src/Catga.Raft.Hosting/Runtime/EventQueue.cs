@@ -100,7 +100,9 @@ internal sealed class EventQueue
     {
         lock (_gate)
         {
-            (_isIterating, _dueAt, _holdsProposals) = (false, due, holdsProposals);
+            _isIterating = false;
+            _dueAt = due;
+            _holdsProposals = holdsProposals;
             if (HasWork || _isClosed || due < _wakesAt)
                 Monitor.Pulse(_gate);
         }

@@ -22,7 +22,8 @@ internal sealed class NodeMetrics : IDisposable
     public NodeMetrics(NodeId node, TimeSpan heartbeatInterval, TimeProvider clock)
     {
         _node = new(RaftTelemetry.Node, node.Value);
-        (_heartbeatInterval, _clock) = (heartbeatInterval, clock);
+        _heartbeatInterval = heartbeatInterval;
+        _clock = clock;
         _elections = _meter.CreateCounter<long>(
             RaftTelemetry.Elections, "{election}", "Elections that this node has started.");
         _lateHeartbeats = _meter.CreateCounter<long>(

@@ -36,8 +36,14 @@ internal sealed class RaftHost : IRaftHost, IAppendsNoOps, IHostedLifecycleServi
         IHostApplicationLifetime? lifetime = null,
         Task? requestsEnded = null)
     {
-        (_options, _state, _openStorage, _transport) = (options.Value, state, openStorage, transport);
-        (_clock, _logger, _lifetime, _requestsEnded) = (clock, logger, lifetime, requestsEnded);
+        _options = options.Value;
+        _state = state;
+        _openStorage = openStorage;
+        _transport = transport;
+        _clock = clock;
+        _logger = logger;
+        _lifetime = lifetime;
+        _requestsEnded = requestsEnded;
         (_startTask, _stop, _end) = (new(OpenAsync), new(HandOverAndEndAsync), new(EndAsync));
         _leadershipSubscribers = new SubscriberNotifier<RaftLeadership?>(keepsAll: true, logger);
         _statusSubscribers = new SubscriberNotifier<RaftHostStatus>(keepsAll: false, logger);

@@ -15,7 +15,8 @@ internal sealed class RunningNode
         NodeServices services, CancellationTokenSource ending, PeerHello self, StoredIdentity identity,
         SubscriberNotifier<RaftLeadership?> leaderships, SubscriberNotifier<RaftHostStatus> notifier)
     {
-        (Services, _stopSource) = (services, ending);
+        Services = services;
+        _stopSource = ending;
         Lease = new LeadershipLease(() => services.Now, leaderships, services.Logger);
         Membership = new NodeMembershipCoordinator(services, Lease, KnownIncarnations, identity, self);
         StatusPublisher = new StatusPublisher(

@@ -14,7 +14,8 @@ internal sealed class SerialThread
 
     public SerialThread(string name, Action<Exception> failed, TimeProvider clock)
     {
-        (_onFailure, _clock) = (failed, clock);
+        _onFailure = failed;
+        _clock = clock;
         _thread = new Thread(Run) { Name = name, IsBackground = true };
         _thread.Start();
     }

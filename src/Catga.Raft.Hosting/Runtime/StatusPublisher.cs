@@ -156,7 +156,8 @@ internal sealed class StatusPublisher(
             return former.Members;
         }
 
-        (_listSource, _listedAt) = ((configuration, membership.Committed), membership.KnownPeers.Changes);
+        _listSource = (configuration, membership.Committed);
+        _listedAt = membership.KnownPeers.Changes;
         HostMember[] members = ListMembers(configuration);
         return former.Members.SequenceEqual(members) ? former.Members : members;
     }

@@ -57,7 +57,11 @@ internal sealed class HeartbeatConnections(RaftTransportOptions options, TimePro
         (NodeId, bool) key = (spare.Peer.Self.Node, spare.IsDialledHere);
         HeartbeatConnection? former;
         lock (_heartbeatConnections)
-            (former, _heartbeatConnections[key]) = (_heartbeatConnections.GetValueOrDefault(key), spare);
+        {
+            former = _heartbeatConnections.GetValueOrDefault(key);
+            _heartbeatConnections[key] = spare;
+        }
+
         former?.Close();
         if (_isClosed)
             spare.Close();

@@ -171,7 +171,8 @@ internal sealed class FrameFiller(OutgoingQueue queue, int maxPayloadBytes)
 
     private bool TryTake([NotNullWhen(true)] out object? message)
     {
-        (message, _leftoverMessage) = (_leftoverMessage, null);
+        message = _leftoverMessage;
+        _leftoverMessage = null;
         return message is not null || queue.TryTake(out message);
     }
 

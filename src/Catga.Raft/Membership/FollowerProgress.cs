@@ -73,7 +73,9 @@ internal sealed class FollowerProgress(MemberId member, LogIndex next, RaftSetti
         if (round <= AnsweredRound)
             return;
 
-        (AnsweredRound, AnsweredRoundAt, Promise) = (round, openedAt, promise);
+        AnsweredRound = round;
+        AnsweredRoundAt = openedAt;
+        Promise = promise;
     }
 
     /// <summary>Records that the follower has more to receive, for example because the log has grown.</summary>
@@ -138,7 +140,8 @@ internal sealed class FollowerProgress(MemberId member, LogIndex next, RaftSetti
         }
 
         InFlight.Clear();
-        (SnapshotOffset, _isOffsetConfirmed) = (_confirmedOffset, false);
+        SnapshotOffset = _confirmedOffset;
+        _isOffsetConfirmed = false;
     }
 
     /// <summary>Asks the follower again what it has. Until it replies, no entries count as stored.</summary>
@@ -161,7 +164,9 @@ internal sealed class FollowerProgress(MemberId member, LogIndex next, RaftSetti
     {
         State = state;
         SnapshotIndex = null;
-        (SnapshotOffset, _confirmedOffset, _isOffsetConfirmed) = (0, 0, false);
+        SnapshotOffset = 0;
+        _confirmedOffset = 0;
+        _isOffsetConfirmed = false;
         AwaitsDisk = false;
         InFlight.Clear();
     }

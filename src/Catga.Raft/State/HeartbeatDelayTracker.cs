@@ -39,7 +39,10 @@ internal sealed class HeartbeatDelayTracker(RaftSettings settings)
         if (delay > most)
             delay = most;
         if (delay > WorstAt(now))
-            (_worst, _worstAt) = (delay, now);
+        {
+            _worst = delay;
+            _worstAt = now;
+        }
     }
 
     private TimeSpan WorstAt(TimeSpan now) =>

@@ -154,7 +154,8 @@ internal sealed class NodeState
         Invariant.Holds(term >= Term, "Terms only rise.");
         if (term > Term)
             SetLeader(null);
-        (Term, VotedFor) = (term, votedFor);
+        Term = term;
+        VotedFor = votedFor;
         if (PromisedUntil <= Now)
             _persistedPromise = TimeSpan.Zero;
 

@@ -98,7 +98,10 @@ internal sealed class DedicatedTimers(TimeProvider clock) : TimeProvider
         public void Dispose()
         {
             lock (owner._gate)
-                (_isDisposed, DueAt) = (true, null);
+            {
+                _isDisposed = true;
+                DueAt = null;
+            }
         }
 
         public ValueTask DisposeAsync()

@@ -13,7 +13,8 @@ internal sealed class TimeLimit : IDisposable
 
     internal TimeLimit(TimeSpan limit, TimeProvider clock, CancellationToken cancellationToken)
     {
-        (_limit, _caller) = (limit, cancellationToken);
+        _limit = limit;
+        _caller = cancellationToken;
         _end = limit == Timeout.InfiniteTimeSpan || limit > MaxTimeout
             ? new()
             : new(limit > TimeSpan.Zero ? limit : TimeSpan.Zero, clock);

@@ -34,7 +34,11 @@ internal sealed class LockLease : IAsyncDisposable
         TimeProvider clock,
         TimeProvider timers)
     {
-        (Grant, _validity, _clock, _renewedAt, _confirmedAt) = (grant, validity, clock, askedAt, askedAt);
+        Grant = grant;
+        _validity = validity;
+        _clock = clock;
+        _renewedAt = askedAt;
+        _confirmedAt = askedAt;
         Resource = resource;
         FencingToken = fencingToken;
         Lost = _lostSource.Token;

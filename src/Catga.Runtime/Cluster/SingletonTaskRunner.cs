@@ -117,11 +117,13 @@ public abstract class SingletonTaskRunner : BackgroundService
 
         // A database can then reject the transactions of the task when another node has become the leader.
         using IDisposable? scope = term.Scope?.Enter(term);
-        (long start, bool hasReturned) = (_clock.GetTimestamp(), false);
+        long start = _clock.GetTimestamp();
+        bool hasReturned = false;
         try
         {
             await RunAndWatchAsync(term, cancellationToken).ConfigureAwait(false);
-            (hasReturned, _quickFailures) = (true, 0);
+            hasReturned = true;
+            _quickFailures = 0;
             cancellationToken.ThrowIfCancellationRequested();
 
             if (AfterReturn == AfterReturn.Restart)

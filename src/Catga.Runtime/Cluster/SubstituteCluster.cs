@@ -59,7 +59,8 @@ internal sealed class SubstituteCluster
         {
             if (isLeader)
                 return (_current ??= Begin()).Term;
-            (ended, _current) = (_current?.Lost, null);
+            ended = _current?.Lost;
+            _current = null;
         }
 
         ended?.Cancel();

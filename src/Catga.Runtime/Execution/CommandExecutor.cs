@@ -96,7 +96,8 @@ internal sealed class CommandExecutor(
         TState state,
         CancellationToken cancellationToken)
     {
-        (LeadershipTerm? leadership, KeyOwnershipSession? owner) = (command.Leadership, command.Owner);
+        LeadershipTerm? leadership = command.Leadership;
+        KeyOwnershipSession? owner = command.Owner;
         using IDisposable? stay = leadership is null ? owner?.TryEnter() : Admit(leadership);
         if ((leadership is not null || owner is not null) && stay is null)
             return new(CommandOutcomeKind.NothingDone, RunningCommand.LeaderChanged);

@@ -11,7 +11,8 @@ internal sealed class FailureResponseStartupCheck(RouteCatalog catalog) : IStart
 {
     public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
-        (List<string> saved, List<string> refused) = ([], []);
+        List<string> saved = [];
+        List<string> refused = [];
         foreach (HandlerRoute route in catalog.Routes.OfType<HandlerRoute>())
         {
             if (route is not { IsCommand: true, IsInternal: false })

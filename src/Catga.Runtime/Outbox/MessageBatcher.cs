@@ -24,7 +24,11 @@ internal sealed class MessageBatcher(TimeSpan linger, TimeProvider clock)
             if (_heldMessages is null)
             {
                 if (clock.GetElapsedTime(_periodStart) >= linger)
-                    (_periodStart, _passedCount) = (clock.GetTimestamp(), 0);
+                {
+                    _periodStart = clock.GetTimestamp();
+                    _passedCount = 0;
+                }
+
                 if (++_passedCount <= Few)
                     return false;
                 StartPeriod(release);

@@ -87,7 +87,8 @@ internal sealed class OutboxSession(OutboxBuffer outbox, OutboxSession? outer, T
         lock (_lock)
         {
             // TakeMessages replaces the list, so capture the current one.
-            (List<EnqueuedMessage> list, int count) = (_messages, _messages.Count);
+            List<EnqueuedMessage> list = _messages;
+            int count = _messages.Count;
             return owner != request ? null : () =>
             {
                 lock (_lock)

@@ -54,7 +54,8 @@ internal sealed class WorkLogScope(
         if (logger.BeginScope(this) is not { } scope)
             return null;
 
-        (_scopes, _outer) = (logger.Scopes, logger.Scopes.Innermost);
+        _scopes = logger.Scopes;
+        _outer = logger.Scopes.Innermost;
         _scopes.Innermost = this;
         return new OpenScope(scope, _scopes, _outer);
     }

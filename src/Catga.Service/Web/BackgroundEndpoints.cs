@@ -69,7 +69,8 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
         IJobScheduler jobs, TCommand command, ClientRunIdScheme scheme, IdempotencyKey key,
         CancellationToken cancellationToken)
     {
-        (Guid usual, Guid alternate) = (scheme.CreateId(key), scheme.CreateAlternateId(key));
+        Guid usual = scheme.CreateId(key);
+        Guid alternate = scheme.CreateAlternateId(key);
 
         // The other caller's run may have expired since the first attempt, so the alternate ID is checked first.
         CatgaResult<bool> needsAlternate = await FindAsync(alternate, static _ => true).ConfigureAwait(false);

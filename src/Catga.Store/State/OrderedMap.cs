@@ -57,8 +57,11 @@ internal sealed class OrderedMap
     {
         // A builder copies each node of the list once, however many records change it. In the same way, a page stays
         // open while the next record belongs to it.
-        (ImmutableList<StoredRecord[]>.Builder pages, int count, long cost) = (_pages.ToBuilder(), Count, Cost);
-        (List<StoredRecord> open, int page) = (new(MaxPageSize + 1), 0);
+        ImmutableList<StoredRecord[]>.Builder pages = _pages.ToBuilder();
+        int count = Count;
+        long cost = Cost;
+        List<StoredRecord> open = new(MaxPageSize + 1);
+        int page = 0;
         StoredRecord[] probe = new StoredRecord[1];
         foreach (StoredRecord record in added)
         {

@@ -124,7 +124,8 @@ internal sealed class StoreTransaction(
     /// <summary>Adds an entry, optionally limited to a fraction of the maximum transaction size.</summary>
     internal void Put<T>(string key, T value, double? maxTransactionShare)
     {
-        (byte[] keyBytes, byte[] bytes) = (StoreKeys.Of(key, Options), Serializer.Serialize(value));
+        byte[] keyBytes = StoreKeys.Of(key, Options);
+        byte[] bytes = Serializer.Serialize(value);
         if (Serializer is JsonStoreSerializer json && !StoreKeys.IsHidden(keyBytes, prefix: []))
         {
             lostMembers?.CheckValue(value);
@@ -226,7 +227,8 @@ internal sealed class StoreTransaction(
         lock (_lock)
         {
             RequireOpen();
-            (_commandReply, _mustRecordCommandReply) = (reply, isRequired);
+            _commandReply = reply;
+            _mustRecordCommandReply = isRequired;
         }
     }
 
@@ -237,7 +239,8 @@ internal sealed class StoreTransaction(
         {
             (OrderedMap entries, KeyValuePair<byte[], byte[]?>[] writes, long bytes, int messages) =
                 (_entries, [.. _writes], _writtenBytes, _messages.Count);
-            (ImmutableDictionary<byte[], RecordedReply> replies, StoreState read) = (_nestedReplies, State);
+            ImmutableDictionary<byte[], RecordedReply> replies = _nestedReplies;
+            StoreState read = State;
 
             return () =>
             {
@@ -246,7 +249,9 @@ internal sealed class StoreTransaction(
                     if (_isClosed)
                         return;
 
-                    (_entries, _writtenBytes, _nestedReplies) = (entries, bytes, replies);
+                    _entries = entries;
+                    _writtenBytes = bytes;
+                    _nestedReplies = replies;
                     _messages.KeepFirst(messages);
                     _writes.Clear();
                     Array.ForEach(writes, write => _writes.Add(write.Key, write.Value));
@@ -311,7 +316,8 @@ internal sealed class StoreTransaction(
             _nested?.Close();
         }
 
-        (IsInTurn, Sender) = (false, null);
+        IsInTurn = false;
+        Sender = null;
         _onEnded?.Invoke();
         return _locks?.EndAsync() ?? Task.CompletedTask;
     }

@@ -55,7 +55,10 @@ internal sealed class InFlightWorkTracker
         lock (_lock)
         {
             if (--_runningCount == 0)
-                (idle, _idle) = (_idle, null);
+            {
+                idle = _idle;
+                _idle = null;
+            }
         }
 
         idle?.SetResult();

@@ -15,7 +15,8 @@ internal readonly struct EndedCommand
     public EndedCommand(CachedResponse cached, ForwardedCommandResponse answer)
     {
         cached.Key.Digest.Span.CopyTo(_digest);
-        (_value, _node) = (answer.Value.GetValueOrDefault(), answer.Node);
+        _value = answer.Value.GetValueOrDefault();
+        _node = answer.Node;
         _failure = answer.Outcome == ForwardedOutcome.Succeeded ? null : answer;
     }
 

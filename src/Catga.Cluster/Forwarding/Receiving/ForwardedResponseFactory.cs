@@ -91,7 +91,9 @@ internal sealed class ForwardedResponseFactory(
     private ForwardedCommandResponse Failed(
         ForwardedCommand command, Exception failure, CatgaError error, bool hasLostKey)
     {
-        (string? name, ReadOnlyMemory<byte> data, bool isForwarded) = (null, default, false);
+        string? name = null;
+        ReadOnlyMemory<byte> data = default;
+        bool isForwarded = false;
         try
         {
             isForwarded = exceptions.TryWrite(failure, command.Rethrows, out name, out data);

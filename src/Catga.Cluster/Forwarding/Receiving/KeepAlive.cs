@@ -27,7 +27,8 @@ internal sealed class KeepAlive(PipeWriter response, TimeSpan first, TimeSpan in
 
             if (next.IsCompleted)
                 return;
-            (_writtenAt, _pause) = (clock.GetTimestamp(), interval);
+            _writtenAt = clock.GetTimestamp();
+            _pause = interval;
             await response.WriteAsync(EmptyLine, cancellationToken).ConfigureAwait(false);
         }
     }

@@ -67,14 +67,16 @@ internal sealed class RetryState(
     public void Continue(OpenAttempt earlier)
     {
         Command = Command with { BegunTerm = earlier.Term };
-        (_firstSentAt, _nodeOfOpenAttempt) = (earlier.SentAt, earlier.Endpoint);
+        _firstSentAt = earlier.SentAt;
+        _nodeOfOpenAttempt = earlier.Endpoint;
     }
 
     public void UpdateLeader(ClusterStatus view)
     {
         if (Endpoint is not null && view.Term < _term)
             return;
-        (Endpoint, _leaderTerm) = (view.IsSelf ? null : view.LeaderEndpoint, view.Term);
+        Endpoint = view.IsSelf ? null : view.LeaderEndpoint;
+        _leaderTerm = view.Term;
         _term = Math.Max(_term, view.Term);
     }
 

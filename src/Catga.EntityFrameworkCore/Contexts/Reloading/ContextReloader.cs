@@ -78,7 +78,8 @@ internal sealed class ContextReloader(ScopeContexts scope, LostChangesPolicy pol
     // Unless the handler has loaded the row again, the caller goes on with its entity.
     private static Action PrepareAttach(EntityEntry[] entries)
     {
-        (EntityEntry owner, ChangeTracker tracker) = (entries[0], entries[0].Context.ChangeTracker);
+        EntityEntry owner = entries[0];
+        ChangeTracker tracker = entries[0].Context.ChangeTracker;
         IKey key = owner.Metadata.FindPrimaryKey()!;
         bool isReplaced = false;
         tracker.Tracked += Compare;

@@ -52,12 +52,14 @@ internal static class StalePartDetector
 
     private static bool IsSame(IPropertyBase member, object one, object other)
     {
-        (object? first, object? second) = (Read(member, one), Read(member, other));
+        object? first = Read(member, one);
+        object? second = Read(member, other);
         if (member is IProperty column)
             return column.GetValueComparer().Equals(first, second);
 
         ITypeBase type = member is INavigation owned ? owned.TargetEntityType : ((IComplexProperty)member).ComplexType;
-        (object[] items, object[] otherItems) = (ItemsOf(member, first), ItemsOf(member, second));
+        object[] items = ItemsOf(member, first);
+        object[] otherItems = ItemsOf(member, second);
         IPropertyBase[] inner = [.. type.GetProperties().Where(each => !each.IsShadowProperty()), .. PartsOf(type)];
         return items.Length == otherItems.Length
             && items.Zip(otherItems)

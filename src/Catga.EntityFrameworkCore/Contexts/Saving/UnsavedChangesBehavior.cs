@@ -32,7 +32,8 @@ internal sealed class UnsavedChangesBehavior<TRequest, TResponse>(
             return result;
 
         UnsavedChangesReporter reporter = services.GetRequiredService<UnsavedChangesReporter>();
-        (reporter.Command, reporter.LastEventType) = (null, null);
+        reporter.Command = null;
+        reporter.LastEventType = null;
         if (result.FindError(typeof(TRequest)) is not null)
             return result;
 

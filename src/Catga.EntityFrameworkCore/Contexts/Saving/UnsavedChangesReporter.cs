@@ -37,7 +37,8 @@ internal sealed class UnsavedChangesReporter(
         if (Find(scope.All) is not { } context)
             return;
 
-        (Command, LastEventType) = (null, null);
+        Command = null;
+        LastEventType = null;
         throw new InvalidOperationException(
             $"A handler of {eventType.Name} did not save its changes in {context.GetType().Name}. Call "
             + "SaveChangesAsync in it, or give it a transaction.");
@@ -50,7 +51,8 @@ internal sealed class UnsavedChangesReporter(
         else if (LastEventType is { } published && _contexts.FirstOrDefault(ContextInspection.HasChanges) is { } left)
             ContextLog.EventLeftChanges(logger, published.Name, left.GetType().Name);
 
-        (Command, LastEventType) = (null, null);
+        Command = null;
+        LastEventType = null;
     }
 
     internal static bool HasChanges(DbContext context)

@@ -15,7 +15,8 @@ internal static class SessionSetupComparison
 {
     internal static bool IsAlike(DbContext borrower, DbContext lender)
     {
-        (IInterceptor[] own, IInterceptor[] other) = (InterceptorsOf(borrower), InterceptorsOf(lender));
+        IInterceptor[] own = InterceptorsOf(borrower);
+        IInterceptor[] other = InterceptorsOf(lender);
         return own.Length == other.Length && own.Zip(other, AreEqual).All(static isEqual => isEqual)
             && (borrower.Database.GetDbConnection() is not { State: ConnectionState.Open } open
                 || open == lender.Database.GetDbConnection());

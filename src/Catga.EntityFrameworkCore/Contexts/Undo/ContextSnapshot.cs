@@ -16,7 +16,8 @@ internal sealed class ContextSnapshot : IDisposable
 
     internal ContextSnapshot(DbContext context, object? request, ScopeContexts scope)
     {
-        (Context, _tracker) = (context, context.ChangeTracker);
+        Context = context;
+        _tracker = context.ChangeTracker;
         _entities = SnapshotCache.Capture(context, scope);
         foreach (var carried in request is null ? [] : RequestEntityFinder.Find(request, context.Model))
             _carriedObjects.Add(carried.Entity, new(carried.Entity, carried.Type));

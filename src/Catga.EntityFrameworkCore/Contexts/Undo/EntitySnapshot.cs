@@ -22,7 +22,9 @@ internal sealed class EntitySnapshot
     internal EntitySnapshot(IUpdateEntry tracked, bool isDetected)
     {
         EntityEntry entry = tracked.ToEntityEntry();
-        (_entity, _type, _state) = (entry.Entity, entry.Metadata, entry.State);
+        _entity = entry.Entity;
+        _type = entry.Metadata;
+        _state = entry.State;
         _shape = _type.GetOrAddRuntimeAnnotationValue("Catga:Shape", static type => new Shape(type!), _type);
         _object = new(_entity, _type);
 

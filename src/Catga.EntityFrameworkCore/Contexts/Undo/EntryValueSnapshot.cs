@@ -14,7 +14,8 @@ internal sealed class EntryValueSnapshot
 
     internal EntryValueSnapshot(EntityEntry entry)
     {
-        (Entry, _state) = (entry, entry.State);
+        Entry = entry;
+        _state = entry.State;
         _values = [.. Type.GetFlattenedProperties().Select(property =>
             (property, property.GetValueComparer().Snapshot(CurrentOf(property)), OriginalOf(property)))];
 

@@ -68,7 +68,8 @@ internal sealed class SnapshotCache(DbContext context)
         tracker.Tracked += Forget;
 
         // Without detection, an unchanged entry can hide a change, so its snapshot proves nothing later.
-        (bool isDetected, _hasEntryChanged) = (tracker.AutoDetectChangesEnabled, false);
+        bool isDetected = tracker.AutoDetectChangesEnabled;
+        _hasEntryChanged = false;
         List<EntitySnapshot> all = new(_known.Count + AlwaysExamined);
         List<(IUpdateEntry Entry, int Index)>? others = isDetected ? DetectChanges(all) : null;
         if (others is null || _hasEntryChanged)
@@ -104,7 +105,8 @@ internal sealed class SnapshotCache(DbContext context)
     /// <summary>Lists the entries that may have changed; null if detection in the whole context is faster.</summary>
     private List<(IUpdateEntry Entry, int Index)>? FindFewToDetect(List<EntitySnapshot>? proven)
     {
-        (List<(IUpdateEntry, int)> others, int skipped) = ([], 0);
+        List<(IUpdateEntry, int)> others = [];
+        int skipped = 0;
         foreach (IUpdateEntry entry in _tracker.Entries)
         {
             EntitySnapshot? known = Find(entry);

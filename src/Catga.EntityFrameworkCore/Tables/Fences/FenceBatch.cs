@@ -122,7 +122,8 @@ internal sealed class FenceBatch(DbContext context)
         // Locks that were granted together have the same token.
         IEnumerable<string> cases = rows.Index().GroupBy(each => each.Item.Token, each => names[each.Index])
             .Select(same => $"WHEN {IsIn(same)} THEN {_table.Add(change, (Token, same.Key))}");
-        (string column, string own) = (_table.NameOf(Token), $"CASE {string.Join(' ', cases)} END");
+        string column = _table.NameOf(Token);
+        string own = $"CASE {string.Join(' ', cases)} END";
         change.CommandText = _dialect.ChangeWithoutWaiting(new(
             _table.Table,
             _table.NameOf(Resource),

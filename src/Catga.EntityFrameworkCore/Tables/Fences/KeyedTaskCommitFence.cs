@@ -33,7 +33,8 @@ internal sealed class KeyedTaskCommitFence(
 
     public Task RemoveAsync(KeyFence fence, CancellationToken cancellationToken)
     {
-        (string row, long own) = (RowOf(fence), fence.Token);
+        string row = RowOf(fence);
+        long own = fence.Token;
         return database.RunAsync(
             (context, token) => context.Set<FenceRow>()
                 .Where(each => each.Resource == row && each.Token == own).ExecuteDeleteAsync(token),

@@ -23,7 +23,8 @@ internal static class SessionCommands
         DbCommand command = connection.CreateCommand();
         await using (command.ConfigureAwait(false))
         {
-            (command.CommandText, command.Transaction) = (statement, transaction);
+            command.CommandText = statement;
+            command.Transaction = transaction;
             return await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false);
         }
     }

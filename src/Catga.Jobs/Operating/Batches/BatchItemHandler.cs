@@ -95,7 +95,9 @@ internal sealed class BatchItemHandler(
                 + "the whole batch.");
         }
 
-        (List<JobRun> ended, List<Guid> backingOff, Dictionary<string, bool> resumable) = ([], [], []);
+        List<JobRun> ended = [];
+        List<Guid> backingOff = [];
+        Dictionary<string, bool> resumable = [];
         bool hasRefused = isWhole && stored.FindItems(ItemOutcome.Failed, ItemOutcome.Stopped).Any();
         await foreach (JobRun item in
             ReadAsync(stored.FindItems(Unfinished), search, MaxReadAtOnce, cancellationToken).ConfigureAwait(false))

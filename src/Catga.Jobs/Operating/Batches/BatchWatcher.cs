@@ -64,7 +64,8 @@ internal sealed class BatchWatcher(
         DateTimeOffset now = JobPlanner.Round(clock.GetUtcNow());
         IReadOnlyList<JobRun> open =
             await store.Queues.FindAsync(BatchRuns.Open, cancellationToken).ConfigureAwait(false);
-        (List<BatchScan> scans, List<Task> steps) = ([], []);
+        List<BatchScan> scans = [];
+        List<Task> steps = [];
         ILookup<Guid, JobRun> pages = open.Where(BatchRuns.IsPage).ToLookup(page => BatchPage.Read(page).BatchId);
         foreach (JobRun batch in open.Where(BatchRuns.IsBatch))
             await TryAsync(PrepareAsync(batch)).ConfigureAwait(false);

@@ -35,7 +35,8 @@ internal sealed class BulkEnqueueHandler(IRunStore store, DuplicateRunIdPolicy d
     private async ValueTask<CatgaResult<JobChanges>> PlanAsync(
         JobRun[] runs, ILookup<Guid, JobRun> found, CancellationToken cancellationToken)
     {
-        (List<JobRun> added, List<JobRun> removed) = ([], []);
+        List<JobRun> added = [];
+        List<JobRun> removed = [];
         foreach (JobRun run in runs)
         {
             if (found[run.Id].FirstOrDefault() is not { } stored)

@@ -43,7 +43,8 @@ internal sealed class TenantJobScheduler(JobScheduler all, CurrentRun current) :
         if (ids is null || FindLocator() is not { } runs)
             return await all.EnqueueManyAsync(commands, ids, cancellationToken).ConfigureAwait(false);
 
-        (IRequest<TResponse>[] listed, Guid[] own) = ([.. commands], [.. ids]);
+        IRequest<TResponse>[] listed = [.. commands];
+        Guid[] own = [.. ids];
         CatgaError? error = await runs.AddAsync(
             own,
             (stored, chosen) => all.Enqueuer.AddManyAsync(listed, stored, chosen, cancellationToken),

@@ -34,7 +34,8 @@ internal sealed class TenantRunLocator(JobScheduler all, Tenant tenant, CurrentR
         Func<Guid[], Dictionary<Guid, Guid>, ValueTask<CatgaResult<T>>> add,
         CancellationToken cancellationToken)
     {
-        (Guid[] tried, CatgaError? error) = ([], null);
+        Guid[] tried = [];
+        CatgaError? error = null;
 
         // Another tenant can take an ID between the lookup and the call.
         for (int attempt = 0; attempt < MaxAttempts; attempt++)

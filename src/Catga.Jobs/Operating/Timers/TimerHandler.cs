@@ -102,7 +102,8 @@ internal sealed class TimerHandler(
             if (changes.Length > 0 && !await SaveAsync(changes, cancellationToken).ConfigureAwait(false))
             {
                 long versions = stored.Sum(run => run.Version);
-                (stalls, seen) = (versions == seen ? stalls + 1 : stalls, versions);
+                stalls = versions == seen ? stalls + 1 : stalls;
+                seen = versions;
                 continue;
             }
 

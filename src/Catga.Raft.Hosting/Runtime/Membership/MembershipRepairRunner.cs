@@ -27,7 +27,10 @@ internal sealed class MembershipRepairRunner(NodeServices services, Action<Pendi
     {
         bool isLeader = consensus?.Status.Role == RaftRole.Leader;
         if (_wasLeader && !isLeader)
-            (_isUnderWay, _nextAt) = (false, TimeSpan.Zero);
+        {
+            _isUnderWay = false;
+            _nextAt = TimeSpan.Zero;
+        }
 
         _wasLeader = isLeader;
         IReadOnlyCollection<PeerHello> connected = membership.KnownPeers.Connected;

@@ -28,7 +28,11 @@ internal sealed class NodeMembershipCoordinator
         NodeServices services, LeadershipLease lease, KnownIncarnations incarnations, StoredIdentity identity,
         PeerHello self)
     {
-        (_services, _lease, _incarnations, _identity, _self) = (services, lease, incarnations, identity, self);
+        _services = services;
+        _lease = lease;
+        _incarnations = incarnations;
+        _identity = identity;
+        _self = self;
         Phase = ClusterPhaseResolver.WithoutCluster(self, existing: null, incarnations: []);
         _repair = new MembershipRepairRunner(services, Refuse);
         _peers = new PeerConnectionPlanner(services.Transport, self);
@@ -163,7 +167,9 @@ internal sealed class NodeMembershipCoordinator
 
         RaftStatus last = consensus.Status;
         consensus.Retire();
-        (Consensus, _isBeginning, _reformRequest) = (null, true, operation);
+        Consensus = null;
+        _isBeginning = true;
+        _reformRequest = operation;
         PeerHello[] newcomers = [.. KnownPeers.Newest.Where(peer => peer.Founding is null)];
         Founding founding =
             FoundingRecordFactory.AfterStateLoss(

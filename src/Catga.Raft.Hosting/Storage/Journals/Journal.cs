@@ -27,7 +27,8 @@ internal sealed class Journal : IDisposable
         _settings = settings;
         _segments = segments;
         _map = found.Map;
-        (LastVote, CommitIndex) = (found.LastVote, found.CommitIndex);
+        LastVote = found.LastVote;
+        CommitIndex = found.CommitIndex;
         _batch.Begin(nextBatch, Tail.Number, Tail.End);
     }
 

@@ -49,7 +49,9 @@ internal sealed class LogMap
     public void Reset(LogIndex start, Term startTerm)
     {
         _locations.Clear();
-        (_droppedCount, Start, StartTerm) = (0, start, startTerm);
+        _droppedCount = 0;
+        Start = start;
+        StartTerm = startTerm;
     }
 
     public void DropUpTo(LogIndex index)
@@ -60,7 +62,8 @@ internal sealed class LogMap
         index = LogIndex.Min(index, LastIndex);
         Term term = TermAt(index)!.Value;
         _droppedCount += (int)(index.Value - Start.Value);
-        (Start, StartTerm) = (index, term);
+        Start = index;
+        StartTerm = term;
         if (_droppedCount > 1024 && _droppedCount > _locations.Count / 2)
         {
             _locations.RemoveRange(0, _droppedCount);

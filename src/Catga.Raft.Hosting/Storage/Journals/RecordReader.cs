@@ -20,7 +20,11 @@ internal sealed class RecordReader
     public LogEntry Read(Segment segment, RecordLocation location, LogIndex index)
     {
         if (segment != _segment)
-            (_segment, _windowLength, _checkedSector) = (segment, 0, -1);
+        {
+            _segment = segment;
+            _windowLength = 0;
+            _checkedSector = -1;
+        }
 
         Span<byte> length = stackalloc byte[LengthBytes];
         long start = Copy(location.Offset, length);

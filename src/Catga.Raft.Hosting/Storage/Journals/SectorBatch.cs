@@ -36,8 +36,11 @@ internal sealed class SectorBatch
 
     public void Begin(ulong number, long segment, long start)
     {
-        (_number, _segment, _start) = (number, segment, start);
-        (_length, _writtenBytes) = (0, 0);
+        _number = number;
+        _segment = segment;
+        _start = start;
+        _length = 0;
+        _writtenBytes = 0;
     }
 
     /// <summary>Begins a record. Write its fields to the result, and then call <see cref="EndRecord"/>.</summary>

@@ -21,7 +21,8 @@ internal sealed class SnapshotReader : OneWayStream
     public SnapshotReader(IFile file, string name, string type)
         : base(isRead: true)
     {
-        (_file, _name) = (file, name);
+        _file = file;
+        _name = name;
         try
         {
             Header = SnapshotHeader.Read(file, type, out _headerBytes);

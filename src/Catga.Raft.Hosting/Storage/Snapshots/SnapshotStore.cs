@@ -177,7 +177,8 @@ internal sealed class SnapshotStore : IDisposable
             _replaced.Add(_newest!);
         else
             _newest?.Dispose();
-        (_newest, _isNewestSent) = (published, false);
+        _newest = published;
+        _isNewestSent = false;
         foreach (string older in _files.List().Where(SnapshotLayout.IsName).Where(older => older != name))
             _files.DeleteObsolete(older);
     }

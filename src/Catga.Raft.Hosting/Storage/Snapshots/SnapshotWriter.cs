@@ -18,7 +18,8 @@ internal sealed class SnapshotWriter : OneWayStream
     public SnapshotWriter(IFile file, SnapshotHeader header)
         : base(isRead: false)
     {
-        (_file, Point) = (file, header.Point);
+        _file = file;
+        Point = header.Point;
         byte[] bytes = header.Encode();
         _file.Write(0, bytes);
         _offset = bytes.Length;

@@ -78,7 +78,8 @@ internal sealed class ClusterGate(
         if (send.Check?.CheckRequest(send.Request) is { } refusal)
             return refusal;
 
-        (long start, bool hasRun) = (clock.GetTimestamp(), false);
+        long start = clock.GetTimestamp();
+        bool hasRun = false;
         for (TimeSpan left = timeout; left > TimeSpan.Zero; left = timeout - clock.GetElapsedTime(start))
         {
             ClusterStatus status = coordinator.Status;

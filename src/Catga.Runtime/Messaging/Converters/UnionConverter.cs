@@ -46,7 +46,8 @@ internal sealed class UnionConverter : JsonConverter<object>
 
     public override object? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
-        (object? union, int count) = (null, 0);
+        object? union = null;
+        int count = 0;
         if (reader.TokenType != JsonTokenType.StartObject)
             throw new JsonException($"A {_union} must be an object.");
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)

@@ -103,7 +103,9 @@ internal sealed class RoundTripResolver : IJsonTypeInfoResolver
 
             object? empty = ResultTypeJsonContracts.DefaultOf(field.FieldType);
             JsonPropertyInfo added = contract.CreateJsonPropertyInfo(field.FieldType, name);
-            (added.AttributeProvider, added.Get, added.Set) = (member, field.GetValue, field.SetValue);
+            added.AttributeProvider = member;
+            added.Get = field.GetValue;
+            added.Set = field.SetValue;
             added.ShouldSerialize = (_, value) => !Equals(value, empty);
             contract.Properties.Add(added);
         }

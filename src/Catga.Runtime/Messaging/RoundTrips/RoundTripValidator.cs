@@ -25,7 +25,9 @@ internal sealed class RoundTripValidator
 
     private RoundTripValidator(JsonTypeInfo contract, RoundTripAnalysis state, Lazy<JsonSerializerOptions> copying)
     {
-        (_contract, _state, _copyOptions) = (contract, state, copying);
+        _contract = contract;
+        _state = state;
+        _copyOptions = copying;
         _untriedArguments =
         [
             .. from member in contract.Properties

@@ -25,7 +25,8 @@ internal static class EarlierDigests
         foreach (int removed in Enumerable.Range(1, (1 << members.Length) - 1)
             .OrderBy(set => BitOperations.PopCount((uint)set)).Take(MaxHashedBytes / json.Length))
         {
-            (int read, int length) = (0, 0);
+            int read = 0;
+            int length = 0;
             foreach ((JsonMember member, Range text) in defaults)
             {
                 if (Array.IndexOf(members, member) is >= 0 and var bit && (removed & (1 << bit)) != 0

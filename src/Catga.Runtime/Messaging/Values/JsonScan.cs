@@ -32,7 +32,8 @@ internal ref struct JsonScan
             CommentHandling = options.ReadCommentHandling,
             AllowTrailingCommas = options.AllowTrailingCommas,
         });
-        (_role, MembersAtDefault) = (role, defaults);
+        _role = role;
+        MembersAtDefault = defaults;
         _reader.Read();
         Visit(shape, shape.HasNotes(role) ? "" : null);
         Notes = _notes?.ToString();

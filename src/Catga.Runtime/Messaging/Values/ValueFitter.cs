@@ -147,7 +147,9 @@ internal sealed class ValueFitter(
 
     private JsonObject FitMembers(JsonObject written, JsonShape shape, JsonShape declared, Place place, ValueRole rule)
     {
-        (JsonObject fitted, List<string> lost, List<JsonMember> absent) = ([], [], [.. shape.Members]);
+        JsonObject fitted = [];
+        List<string> lost = [];
+        List<JsonMember> absent = [.. shape.Members];
         List<string> atDefault = [];
         foreach ((string name, JsonNode? value) in written)
         {

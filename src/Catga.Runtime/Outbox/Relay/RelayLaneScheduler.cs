@@ -36,7 +36,8 @@ internal sealed class RelayLaneScheduler(int parallelism)
     internal void End(OutboxMessage message, bool hasFailed)
     {
         Line line = _lines[LaneOf(message)];
-        (line.RunningCount, line.HasFailed) = (line.RunningCount - 1, hasFailed);
+        line.RunningCount = line.RunningCount - 1;
+        line.HasFailed = hasFailed;
         RunningCount--;
         if (line is { RunningCount: 0, Waiting.Count: 0, HasFailed: false })
             _lines.Remove(LaneOf(message));

@@ -38,7 +38,8 @@ internal sealed class RelayLookAhead(
     /// <returns>The store's error, or null.</returns>
     internal async ValueTask<CatgaError?> FetchAsync(CancellationToken cancellationToken)
     {
-        (long start, int added) = (clock.GetTimestamp(), 0);
+        long start = clock.GetTimestamp();
+        int added = 0;
         if (((2 * options.BatchSize) - queue.Count) / CapacityDivisor is > 0 and var room
             && queue.Bytes < 2 * MemoryBudget.OfReader)
         {
@@ -54,7 +55,8 @@ internal sealed class RelayLookAhead(
         long elapsed = clock.GetElapsedTime(start).Ticks;
         long wanted = long.Max(added > 0 ? MinDelay.Ticks : _delay.Ticks * 2, elapsed * DelayFactor);
         _delay = TimeSpan.FromTicks(long.Max(long.Min(wanted, DefaultDelay.Ticks), elapsed));
-        (_delayStart, _waitTask) = (clock.GetTimestamp(), Task.CompletedTask);
+        _delayStart = clock.GetTimestamp();
+        _waitTask = Task.CompletedTask;
         return null;
     }
 }
