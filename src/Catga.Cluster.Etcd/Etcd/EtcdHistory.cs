@@ -4,7 +4,7 @@ using Google.Protobuf;
 
 namespace Catga.Cluster.Database.Etcd;
 
-/// <summary>Keeps the renewals of leases from filling an etcd that nobody compacts.</summary>
+/// <summary>Keeps the renewals of leases from filling etcd.</summary>
 /// <remarks>
 /// Each renewal adds a revision, and a full etcd rejects the writes of all programs. Compaction affects the old values
 /// of all keys, so the age of a revision is measured in renewals: the writes of other programs never cause it.

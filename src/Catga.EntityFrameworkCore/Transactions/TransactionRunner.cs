@@ -194,7 +194,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
         {
             Interlocked.Decrement(ref _joinedCount);
             if (hasFailed)
-                outer.Guards.Get<FailedRequestGuard>().Record(requestType);
+                outer.Guards.Get<FailedNestedCommandGuard>().Record(requestType);
         }
     }
 

@@ -10,8 +10,11 @@ internal sealed class EnqueueValidation<TCommand, TResponse>
 {
     private readonly BehaviorPart[] _behaviors;
 
-    internal EnqueueValidation(HandlerRoute route, IServiceProvider services) =>
-        _behaviors = Array.FindAll(services.GetRequiredService<RouteCatalog>().BehaviorsOf(route), IsValidation);
+    internal EnqueueValidation(HandlerRoute route, IServiceProvider services) => _behaviors =
+    [
+        .. services.GetRequiredService<RouteCatalog>().BehaviorsOf(route).Where(IsValidation)
+            .Select(part => part.FindScoped(typeof(TCommand)) ?? part),
+    ];
 
     /// <summary>Returns the response of <c>MapPost</c> for an invalid command; null if it can be enqueued.</summary>
     internal async ValueTask<IResult?> FindRejectionAsync(TCommand command, HttpContext context)
@@ -21,7 +24,7 @@ internal sealed class EnqueueValidation<TCommand, TResponse>
 
         ChainEnd end = new();
         LinkedRequestChain<TCommand, TResponse> chain = new(end, _behaviors.Select(part =>
-            (IPipelineBehavior<TCommand, TResponse>)context.RequestServices.GetRequiredService(part.Type)));
+            (IPipelineBehavior<TCommand, TResponse>)part.Resolve(context.RequestServices)));
         CatgaResult<TResponse> result = await chain.SendAsync(command, context.RequestAborted).ConfigureAwait(false);
         return end.IsReached || result.FindError(typeof(TCommand)) is null
             ? null

@@ -53,7 +53,7 @@ public abstract class HandlerRoute : Route
         object handler = bound.IsLazy ? CreateLazyHandler(bound, services) : HandlerOf(bound, services);
         object[] behaviors = new object[parts.Length];
         for (int index = 0; index < parts.Length; index++)
-            behaviors[index] = parts[index].Create?.Invoke(services) ?? services.GetRequiredService(parts[index].Type);
+            behaviors[index] = parts[index].Resolve(services);
         return LinkChain(handler, behaviors);
     }
 

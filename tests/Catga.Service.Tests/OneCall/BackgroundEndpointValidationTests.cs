@@ -22,6 +22,7 @@ public sealed class BackgroundEndpointValidationTests(TestDatabaseFixture databa
     [InlineData("""{"title":"tea","copies":0}""")]
     [InlineData("""{"title":"","copies":1}""")]
     [InlineData("""{"title":"secret","copies":1}""")]
+    [InlineData("""{"title":"taken","copies":1}""")]
     public async Task An_invalid_command_gets_the_response_of_MapPost_and_is_not_enqueued(string json)
     {
         await using TestService web = await CreatePrinter().StartAsync();
@@ -154,7 +155,13 @@ public sealed class BackgroundEndpointValidationTests(TestDatabaseFixture databa
             app.MapBackground<Print>("/later");
         });
 
-    internal sealed record Print(string Title, [Range(1, 9)] int Copies) : ICommand<string>;
+    internal sealed record Print(string Title, [Range(1, 9)] int Copies) : ICommand<string>, IValidatableObject
+    {
+        public IEnumerable<ValidationResult> Validate(ValidationContext validationContext) =>
+            Title == "taken" && validationContext.GetService<ISender>() is not null
+                ? [new("The title is taken.", [nameof(Title)])]
+                : [];
+    }
 
     internal sealed record Required<TValue>(TValue Value) : ICommand<string>
         where TValue : notnull;

@@ -30,7 +30,7 @@ internal sealed class CommitPipeline(
     private readonly long _start = Stopwatch.GetTimestamp();
     private bool _isBatched;
     private object? _response;
-    private OutboxRow[] _messages = [];
+    private ResultType? _responseKind;
 
     /// <summary>The row that shows whether the commit has succeeded; null while it certainly has not.</summary>
     internal ReplyRow? Marker { get; set; }
@@ -49,6 +49,7 @@ internal sealed class CommitPipeline(
     internal async Task<CatgaError?> RunAsync<TResponse>(TResponse response, CancellationToken cancellationToken)
     {
         _response = response;
+        _responseKind = ResultType.For<TResponse>.Type;
         work.RecordCommandReturn();
         using CommitGracePeriod grace = shared.StartGracePeriod(cancellationToken);
         try
@@ -60,7 +61,6 @@ internal sealed class CommitPipeline(
                     return refusal;
             }
 
-            work.Guards.OnCommitting(new(_response, ResultType.For<TResponse>.Type, _messages));
             return await CommitAsync().ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (grace.Token.IsCancellationRequested
@@ -103,10 +103,10 @@ internal sealed class CommitPipeline(
     private async ValueTask<CatgaError?> StoreRepliesAndMessagesAsync(CancellationToken cancellationToken)
     {
         using AutoSavepointSettingScope savepoints = new(_context, isEnabled: false);
-        _messages = await work.Messages.TakeAsync(_context, cancellationToken).ConfigureAwait(false);
+        OutboxRow[] messages = await work.Messages.TakeAsync(_context, cancellationToken).ConfigureAwait(false);
         ReplyRow? marker = canRepeat ? shared.Replies.CreateMarker(work.Request.Name) : null;
         (ReplyRow[] added, ReplyRow[] begun) = work.Replies.Take();
-        TableRow[] rows = [.. marker is null ? added : [marker, .. added], .. _messages];
+        TableRow[] rows = [.. marker is null ? added : [marker, .. added], .. messages];
         if (_isBatched)
         {
             work.UseBatch(new(work, rows, begun));
@@ -114,11 +114,13 @@ internal sealed class CommitPipeline(
         else
         {
             await work.Replies.CompleteAsync(begun, cancellationToken).ConfigureAwait(false);
-            if (_messages.Length > 0)
+            if (messages.Length > 0)
                 await LimitIdleTimeAsync(cancellationToken).ConfigureAwait(false);
             await _context.InsertAsync(rows, cancellationToken).ConfigureAwait(false);
         }
 
+        // A failure after the marker is set can be that of the commit, so its outcome has to be looked up.
+        work.Guards.OnCommitting(new(_response, _responseKind, messages));
         Marker = marker;
         return null;
     }

@@ -2,7 +2,8 @@ using Catga.Startup;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
-/// <summary>Catga saves no entity for a plain request that answers an HTTP GET.</summary>
+/// <summary>Catga saves no entity for an <c>IRequest</c> that answers an HTTP GET.</summary>
+/// <remarks>An <c>ICommand</c>, or a handler with <c>[Transactional]</c>, has asked for the save.</remarks>
 internal sealed class GetRequestGuard(UnitOfWork work) : TransactionGuard
 {
     internal override void OnReturned()

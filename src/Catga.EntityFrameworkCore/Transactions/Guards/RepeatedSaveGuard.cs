@@ -6,7 +6,7 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// <summary>Catga does not save again what the handler has already saved, or has given up saving.</summary>
 /// <remarks>
 /// Changes stay pending in a context after <c>SaveChangesAsync(acceptAllChangesOnSuccess: false)</c>, and after a save
-/// whose error the handler has caught.
+/// whose error the handler has caught. If the handler changes more after that error, or has events, Catga saves all.
 /// </remarks>
 internal sealed class RepeatedSaveGuard(UnitOfWork work) : TransactionGuard
 {

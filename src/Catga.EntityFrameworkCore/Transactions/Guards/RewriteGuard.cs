@@ -7,7 +7,10 @@ using Microsoft.EntityFrameworkCore.Metadata;
 namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>Catga does not store a value that a save has set in an entity after writing it.</summary>
-/// <remarks>An interceptor that encrypts for the write, and then decrypts again, would have its text stored.</remarks>
+/// <remarks>
+/// An interceptor that encrypts for the write, and then decrypts again, would have its text stored. The command is
+/// refused. If the application has turned off <c>SavesFollowUpChanges</c>, the value is left out instead.
+/// </remarks>
 internal sealed class RewriteGuard(UnitOfWork work) : TransactionGuard
 {
     private readonly List<EntityEntry> _written = [];

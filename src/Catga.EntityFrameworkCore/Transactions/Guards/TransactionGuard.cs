@@ -11,7 +11,7 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// </remarks>
 internal abstract class TransactionGuard
 {
-    /// <summary>A context takes part from now on: first the handler's own, and then each one that joins.</summary>
+    /// <summary>A context takes part: the handler's own as the attempt begins, and each other as it joins.</summary>
     /// <returns>Removes the event handlers that the guard has added to the context; null if there are none.</returns>
     internal virtual Action? OnBegun(DbContext context) => null;
 
@@ -34,7 +34,7 @@ internal abstract class TransactionGuard
     {
     }
 
-    /// <summary>Everything is saved, and only the commit remains.</summary>
+    /// <summary>Everything is saved. Only the fences and the commit remain.</summary>
     internal virtual void OnCommitting(CommitContent content)
     {
     }

@@ -8,7 +8,7 @@ internal sealed class TransactionGuards(UnitOfWork work)
     private readonly TransactionGuard[] _all =
     [
         new GetRequestGuard(work),
-        new FailedRequestGuard(work),
+        new FailedNestedCommandGuard(work),
         new ClearedChangesGuard(work),
         new RepeatedSaveGuard(work),
         new RewriteGuard(work),

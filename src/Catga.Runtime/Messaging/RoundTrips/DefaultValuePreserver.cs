@@ -25,7 +25,7 @@ internal static class DefaultValuePreserver
             }
 
             if (member.Get is not { } read || (member.Set is null && member.AssociatedParameter is null)
-                || !IsOmitted(member, out object? omitted))
+                || !IsOmitted(member, contract.Type, out object? omitted))
             {
                 continue;
             }
@@ -46,10 +46,10 @@ internal static class DefaultValuePreserver
         && member.AssociatedParameter is { HasDefaultValue: false, IsMemberInitializer: false, IsNullable: false };
 
     [UnconditionalSuppressMessage("Trimming", "IL2072", Justification = "A default value needs no constructor.")]
-    private static bool IsOmitted(JsonPropertyInfo member, out object? omitted)
+    private static bool IsOmitted(JsonPropertyInfo member, Type owner, out object? omitted)
     {
         // Without the attribute, a ShouldSerialize condition comes from the application, and is left unchanged.
-        JsonIgnoreCondition condition = JsonIgnoreConditions.Find(member.AttributeProvider)
+        JsonIgnoreCondition condition = JsonIgnoreConditions.Find(member.AttributeProvider, owner)
             ?? (member.ShouldSerialize is null ? member.Options.DefaultIgnoreCondition : JsonIgnoreCondition.Never);
         bool hasNull = !member.PropertyType.IsValueType || Nullable.GetUnderlyingType(member.PropertyType) is not null;
         bool isOmitted = condition == JsonIgnoreCondition.WhenWritingDefault

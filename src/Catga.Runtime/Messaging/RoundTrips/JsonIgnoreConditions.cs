@@ -7,8 +7,11 @@ namespace Catga.Messaging;
 internal static class JsonIgnoreConditions
 {
     /// <summary>Returns the condition on a member, or else on its type; null if neither has one.</summary>
-    internal static JsonIgnoreCondition? Find(ICustomAttributeProvider? declaration) => declaration is MemberInfo member
-        ? (member.GetCustomAttribute<JsonIgnoreAttribute>(inherit: false)
-            ?? member.DeclaringType?.GetCustomAttribute<JsonIgnoreAttribute>(inherit: false))?.Condition
-        : null;
+    /// <param name="declaration">The property or field.</param>
+    /// <param name="owner">The type that is serialized, which can have inherited the member.</param>
+    internal static JsonIgnoreCondition? Find(ICustomAttributeProvider? declaration, Type? owner = null) =>
+        declaration is MemberInfo member ? Of(member) ?? Of(member.DeclaringType) ?? Of(owner) : null;
+
+    private static JsonIgnoreCondition? Of(MemberInfo? target) =>
+        target?.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition;
 }

@@ -14,6 +14,8 @@ internal sealed class JsonMember
     private readonly Lazy<JsonShape?> _content;
     private readonly Lazy<byte[]?> _default;
     private readonly Lazy<byte[]?> _substitute;
+    private readonly bool _isMandatory;
+    private readonly bool _needsObject;
 
     internal JsonMember(JsonPropertyInfo member, JsonShape owner)
     {
@@ -24,12 +26,12 @@ internal sealed class JsonMember
             && member.Options.DefaultIgnoreCondition == JsonIgnoreCondition.Never;
 
         // The JSON lacks a null or a zero if the application has chosen to omit those.
-        JsonIgnoreCondition omits =
-            JsonIgnoreConditions.Find(member.AttributeProvider) ?? member.Options.DefaultIgnoreCondition;
+        JsonIgnoreCondition omits = JsonIgnoreConditions.Find(member.AttributeProvider, owner.Contract.Type)
+            ?? member.Options.DefaultIgnoreCondition;
         bool omitsZero = member.ShouldSerialize is not null
             && omits is JsonIgnoreCondition.WhenWritingNull or JsonIgnoreCondition.WhenWritingDefault;
-        bool isWritten = member.ShouldSerialize is null || (omitsZero && DefaultValuePreserver.NeedsObject(member));
-        IsMandatory = member.IsRequired ? !omitsZero : isCarried && isWritten
+        _needsObject = isCarried && omitsZero && !member.IsRequired && DefaultValuePreserver.NeedsObject(member);
+        _isMandatory = member.IsRequired ? !omitsZero : isCarried && member.ShouldSerialize is null
             && member.AssociatedParameter is { HasDefaultValue: false, IsMemberInitializer: false, IsNullable: false };
 
         // Generated JSON code sets an init member even if it is absent, which overwrites its initial value with zero.
@@ -39,7 +41,7 @@ internal sealed class JsonMember
         _content = new(() => member is { CustomConverter: null } && (isCarried || member.Set is not null)
             ? owner.Find(member.PropertyType)
             : null);
-        _default = new(() => isCarried && !IsMandatory ? FindDefault(member, owner) : null);
+        _default = new(() => isCarried && !_isMandatory ? FindDefault(member, owner) : null);
     }
 
     internal string Name { get; }
@@ -55,9 +57,6 @@ internal sealed class JsonMember
     /// <summary>Whether JSON without the member must come from another release.</summary>
     internal bool IsAlwaysWritten { get; }
 
-    /// <summary>Whether the member has no default value that a reader could use.</summary>
-    internal bool IsMandatory { get; }
-
     /// <summary>The JSON that the serializer needs in place of the absent member; null if it needs none.</summary>
     internal byte[]? Substitute => _substitute.Value;
 
@@ -68,6 +67,10 @@ internal sealed class JsonMember
 
     /// <summary>Whether a reader that lacks the member can misjudge its value without a note.</summary>
     internal bool NeedsNote => IsComputed || Default is not null;
+
+    /// <summary>Whether the member has no default value that a reader could use.</summary>
+    /// <remarks>A stored value or a response can lack a null that its options omit. A message never runs so.</remarks>
+    internal bool IsMandatory(ValueRole role) => _isMandatory || (_needsObject && role == ValueRole.Message);
 
     /// <summary>Whether JSON is null, false or zero. Without a note, such a value counts as the default.</summary>
     internal static bool IsZero(ReadOnlySpan<byte> json) =>

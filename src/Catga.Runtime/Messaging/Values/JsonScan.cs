@@ -148,7 +148,8 @@ internal ref struct JsonScan
         if (--_objectDepth == 0 && FirstObjectEnd == 0 && seen.Contains(true))
             FirstObjectEnd = (int)_reader.TokenStartIndex;
         for (index = 0; index < members.Length; index++)
-            HasOtherDifference |= !seen[index] && members[index] is { IsMandatory: true } or { Substitute: not null };
+            HasOtherDifference |=
+                !seen[index] && (members[index].IsMandatory(_role) || members[index].Substitute is not null);
     }
 
     private void VisitMember(JsonMember member, string? path, int start)

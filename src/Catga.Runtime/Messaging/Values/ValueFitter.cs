@@ -174,7 +174,7 @@ internal sealed class ValueFitter(
 
         bool refusesLost = rule == ValueRole.Message
             || (rule == ValueRole.Response && absent.Exists(member => member.IsAlwaysWritten));
-        string[] missing = [.. absent.Where(member => member.IsMandatory).Select(member => member.Name)];
+        string[] missing = [.. absent.Where(member => member.IsMandatory(rule)).Select(member => member.Name)];
         if (missing.Length > 0 || (lost.Count > 0 && refusesLost))
         {
             // An object without any known member may have been a dictionary, whose keys are content.

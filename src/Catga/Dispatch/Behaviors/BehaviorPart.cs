@@ -23,6 +23,8 @@ public sealed class BehaviorPart(
     /// <summary>Creates the behavior; null if the container does.</summary>
     internal Func<IServiceProvider, object>? Create { get; init; }
 
+    internal object Resolve(IServiceProvider services) => Create?.Invoke(services) ?? services.GetRequiredService(Type);
+
     /// <summary>Whether the class is constructed from a generic type, such as <c>OutboxBehavior&lt;,&gt;</c>.</summary>
     internal bool Is(Type definition) => Type.IsGenericType && Type.GetGenericTypeDefinition() == definition;
 

@@ -3,8 +3,8 @@ namespace Catga.Dispatch;
 /// <summary>The orders of all behaviors of Catga, from the outermost to the innermost, and what selects each.</summary>
 /// <remarks>
 /// "In a service" means with <c>WithDatabase</c> or <c>WithReplicatedStore</c>. The generator reads the attributes, and
-/// the package that has a behavior adds it in the other cases. The behaviors of an application have the order 0 by
-/// default, so they come just before <see cref="Attempt"/>.
+/// the package that has a behavior adds it in the other cases, which needs the JIT compiler except for
+/// <see cref="Attempt"/>. The behaviors of an application have the order 0 by default, so they come just before it.
 /// </remarks>
 internal static class BuiltInBehaviors
 {
@@ -13,22 +13,25 @@ internal static class BuiltInBehaviors
     /// </summary>
     internal const int ResolvedConflict = int.MinValue;
 
-    /// <summary><c>[Traced]</c>.</summary>
+    /// <summary><c>[Traced]</c>. With Catga.OpenTelemetry: every request.</summary>
     internal const int Tracing = BehaviorOrder.Tracing;
 
     /// <summary>With ASP.NET Core: every request, if any request or handler has <c>[Authorize]</c>.</summary>
     internal const int Authorization = Tracing + 1;
 
-    /// <summary>In a service: a command with an inbox, whose validation can depend on more than its content.</summary>
+    /// <summary>In a service: a command with an inbox and possibly custom rules, and no behavior between them.</summary>
     internal const int InvalidRepeat = Validation - 1;
 
-    /// <summary><c>[Validated]</c> or <c>[FluentValidated]</c>. In a service: all but <c>[NotValidated]</c>.</summary>
+    /// <summary>
+    /// <c>[Validated]</c>, <c>[FluentValidated]</c>, and their forms for streams. In a service, without
+    /// <c>[NotValidated]</c>: annotations, and the registered validators that the application does not inject.
+    /// </summary>
     internal const int Validation = BehaviorOrder.Validation;
 
     /// <summary>In a <c>TestCluster</c>: every request.</summary>
     internal const int TestActivity = ForwardToOwner - 1;
 
-    /// <summary>With a database: a request that can be forwarded, and uses its sender's scope.</summary>
+    /// <summary>With a database: a request that can be forwarded, and is not handled by singletons alone.</summary>
     internal const int ForwardedSend = ForwardToOwner - 1;
 
     /// <summary>With <c>AddContextHook</c>: a request for the owner of a key.</summary>
@@ -40,7 +43,10 @@ internal static class BuiltInBehaviors
     /// <summary>With <c>AddContextHook</c>: every request.</summary>
     internal const int Context = Forward - 1;
 
-    /// <summary><c>[ForwardToLeader]</c>. With the replicated store: commands without <c>[LeaderOnly]</c>.</summary>
+    /// <summary>
+    /// <c>[ForwardToLeader]</c>. With the replicated store: commands without <c>[LeaderOnly]</c>, except background
+    /// commands without a transaction.
+    /// </summary>
     internal const int Forward = BehaviorOrder.Forward;
 
     /// <summary><c>[LeaderOnly]</c>.</summary>
@@ -49,7 +55,7 @@ internal static class BuiltInBehaviors
     /// <summary>In a <c>TestCluster</c>: every request.</summary>
     internal const int TestLostReply = LeaderOnly + 1;
 
-    /// <summary>With a database: a transactional request that has a behavior at the order of the next one.</summary>
+    /// <summary>With a database: a transactional request that has a behavior at <see cref="Retry"/>.</summary>
     internal const int RetriedRequest = Retry - 1;
 
     /// <summary><c>[Retry]</c>.</summary>
@@ -67,7 +73,7 @@ internal static class BuiltInBehaviors
     /// <summary><c>[Transactional]</c>. In a service: commands without <c>[NotTransactional]</c>.</summary>
     internal const int Transaction = BehaviorOrder.Transaction;
 
-    /// <summary>A read attribute. With the replicated store: other handlers that take <c>IStoreReader</c>.</summary>
+    /// <summary>A read attribute. With the replicated store: a reader of the store that has no transaction.</summary>
     internal const int StoreRead = Transaction;
 
     /// <summary>With the replicated store: a transactional command whose handler uses a <c>DbContext</c>.</summary>
@@ -79,10 +85,10 @@ internal static class BuiltInBehaviors
     /// <summary><c>[UsesOutbox]</c>. In a service: all commands.</summary>
     internal const int Outbox = BehaviorOrder.Outbox;
 
-    /// <summary>With a database: a request without a transaction, whose handler is not a singleton.</summary>
+    /// <summary>With a database: a handler without <c>[Transactional]</c> that is not a singleton.</summary>
     internal const int UnsavedChanges = Outbox + 1;
 
-    /// <summary>With a store: a request that has an application's behavior or a retry inside its transaction.</summary>
+    /// <summary>With transactions: a request that has an application's behavior or a retry inside its own.</summary>
     internal const int Attempt = int.MaxValue;
 
     /// <summary><c>[RollBackOnCancellation]</c>.</summary>

@@ -1,7 +1,7 @@
 namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>A nested command that fails where no savepoint can undo it also fails its sender.</summary>
-internal sealed class FailedRequestGuard(UnitOfWork work) : TransactionGuard
+internal sealed class FailedNestedCommandGuard(UnitOfWork work) : TransactionGuard
 {
     private Type? _failed;
 
