@@ -13,7 +13,8 @@ namespace Catga.Cluster.DotNext;
 /// Uses a DotNext cluster as the engine. DotNext elects the leader, and this class keeps asking a majority whether this
 /// node still leads.
 /// </summary>
-internal sealed class DotNextEngine : LifecycleService, IClusterEngine, IOutlastsLateRenewals, IHasLimits, IDisposable
+internal sealed class DotNextEngine
+    : LifecycleService, IClusterEngine, IOutlastsLateRenewals, IAwaitsSuccessor, IHasLimits, IDisposable
 {
     // Terms and grants share the 63 bits of a token: 134 million terms with 68 billion tokens each.
     private const long TokensPerTerm = 1L << 36;
@@ -73,6 +74,8 @@ internal sealed class DotNextEngine : LifecycleService, IClusterEngine, IOutlast
         _leadership is { } own && (own.IsConfirmed || IsOnlyMember) ? own.Elected : null;
 
     public EngineLeadership? ElectedLeadership => _leadership?.Elected;
+
+    public Task Succession => _break.Ended;
 
     public EngineStatus Status
     {
@@ -225,6 +228,13 @@ internal sealed class DotNextEngine : LifecycleService, IClusterEngine, IOutlast
     // DotNext calls this under the lock that guards term changes, so the leader and the term are consistent.
     private void OnLeaderChanged(IClusterMember? leader)
     {
+        // A stopping node gets no heartbeats after its server has closed, but still forwards the accepted requests.
+        if (leader is null && _lifetime.ApplicationStopping.IsCancellationRequested
+            && Volatile.Read(ref _leader).Member is { IsRemote: true })
+        {
+            return;
+        }
+
         Volatile.Write(ref _leader, new Leader(leader, _raft.AuditTrail.Term));
         _subscribers.Publish(this);
         if (leader is not null)

@@ -17,6 +17,9 @@ internal sealed class ElectionBreak(IDotNextTransport transport)
     /// <summary>Whether this node is a standby only because of this class.</summary>
     public bool IsActive => _isActive;
 
+    /// <summary>Completes when the last break is over.</summary>
+    public Task Ended { get; private set; } = Task.CompletedTask;
+
     /// <summary>Makes this node a standby before it returns, until another node leads.</summary>
     public async Task BeginAsync()
     {
@@ -25,7 +28,7 @@ internal sealed class ElectionBreak(IDotNextTransport transport)
 
         _isActive = true;
         if (await mode.EnableStandbyModeAsync(CancellationToken.None).ConfigureAwait(false))
-            _ = EndAsync(transport.Cluster, mode);
+            Ended = EndAsync(transport.Cluster, mode);
         else
             _isActive = false;
     }

@@ -31,6 +31,7 @@ public static class DotNextRegistrationExtensions
         services.AddEngine(allowUnauthenticatedTcp: false);
         services.ConfigureLocalNode(static _ => { });
         DotNextServiceProvider.AddTo(services);
+        SharedStop.AddTo(services);
         services.AddOptions<HttpClusterMemberConfiguration>()
             .Configure<IOptions<RaftClusterConfiguration>>(
                 static (node, cluster) => DotNextClusterSetup.Apply(cluster.Value, node));

@@ -112,6 +112,7 @@ public static class ClusterRegistrationExtensions
         services.AddNetworkGuard();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, IsolatedReplicaAndIgnoredSettingsCheck>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, HeartbeatIntervalCheck>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, CoordinatorCheck>());
         services.AddEngineChecks();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, SecretLengthCheck>());
         services.KeepHostInOrder();

@@ -16,7 +16,7 @@ namespace Catga.Cluster.Forwarding;
 internal sealed class ExceptionCopier(JsonSerializerOptions json)
 {
     private const DynamicallyAccessedMemberTypes Fields = DynamicallyAccessedMemberTypes.NonPublicFields;
-    private const int MaxDepth = 8;
+    private const int MaxDepth = 64;
 
     private readonly FieldCopier _values = new(json);
 
@@ -52,6 +52,8 @@ internal sealed class ExceptionCopier(JsonSerializerOptions json)
             [.. SelfAndBases(type).Select(FieldCopier.NameOf)],
             MessageOf(exception),
             exception.HResult,
+            exception.Source,
+            exception.HelpLink,
             exception.StackTrace,
             (exception as CatgaException)?.Error,
             FieldCopier.FieldsOf(type)
@@ -73,6 +75,8 @@ internal sealed class ExceptionCopier(JsonSerializerOptions json)
         MessageOf(exception) = copy.Message;
         CauseOf(exception) = causes.FirstOrDefault();
         exception.HResult = copy.HResult;
+        exception.Source = copy.Source;
+        exception.HelpLink = copy.HelpLink;
         foreach (FieldInfo field in FieldCopier.FieldsOf(type))
         {
             if (field.FieldType == typeof(Exception[]))
@@ -91,6 +95,8 @@ internal sealed class ExceptionCopier(JsonSerializerOptions json)
 /// <param name="Types">The names of its class and of the base classes, except <see cref="Exception"/>.</param>
 /// <param name="Message">The message that its constructor got.</param>
 /// <param name="HResult">Its <see cref="Exception.HResult"/>.</param>
+/// <param name="Source">Its <see cref="Exception.Source"/>.</param>
+/// <param name="HelpLink">Its <see cref="Exception.HelpLink"/>.</param>
 /// <param name="StackTrace">Where it was thrown.</param>
 /// <param name="Error">The error of a <see cref="CatgaException"/>.</param>
 /// <param name="Fields">The values of its fields.</param>
@@ -100,6 +106,8 @@ internal sealed record CopiedException(
     string[] Types,
     string? Message,
     int HResult,
+    string? Source,
+    string? HelpLink,
     string? StackTrace,
     CatgaError? Error,
     Dictionary<string, CopiedValue> Fields,

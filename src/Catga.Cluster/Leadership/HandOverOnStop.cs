@@ -33,6 +33,8 @@ internal sealed class HandOverOnStop(
                 LeadershipLog.StopsAsLeader(logger, handedOver.Error.Message);
             else if (coordinator.Members.Any(IsRunningWorker))
                 await WaitForWorkersAsync(cancellationToken).ConfigureAwait(false);
+            else if (engine is IAwaitsSuccessor resigned)
+                await WaitForSuccessorAsync(resigned, cancellationToken).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -57,6 +59,12 @@ internal sealed class HandOverOnStop(
         using TimeLimit limit = new(ShutdownBudget.ForOtherProcesses(host?.Value), BootClock.Best, cancellationToken);
         await members.RefreshMembersAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
+
+    // The requests that this node has accepted still need the address of a leader after its server has closed.
+    private async Task WaitForSuccessorAsync(IAwaitsSuccessor resigned, CancellationToken cancellationToken) =>
+        await resigned.Succession
+            .WaitAsync(ShutdownBudget.ForOtherProcesses(host?.Value), BootClock.Best, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     // This node cannot tell a worker without a server that it stops. The application's clock may never advance.
     private async Task WaitForWorkersAsync(CancellationToken cancellationToken) =>

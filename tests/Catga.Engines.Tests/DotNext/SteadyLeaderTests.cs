@@ -89,6 +89,19 @@ public sealed class SteadyLeaderTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_leader_that_stops_knows_its_successor_until_its_last_request_ends()
+    {
+        WebApplication[] nodes = await Task.WhenAll(Enumerable.Range(0, 3).Select(number => StartAsync(number, members: 3)));
+        await Poll.UntilAsync("all nodes are healthy", () => nodes.All(node => EngineOf(node).Status.Members.Count(member => member.IsHealthy) == 3));
+        WebApplication former = await _nodes.WaitForLeaderAsync();
+        string own = EngineOf(former).Status.Endpoint;
+
+        await former.StopAsync(TestContext.Current.CancellationToken);
+
+        Assert.Contains(ManuallyStartedTestCluster.CoordinatorOf(former).LeaderEndpoint, _nodes.Endpoints.Except([own]));
+    }
+
+    [Fact]
     public async Task A_member_that_never_responds_does_not_prevent_an_election()
     {
         int silent = new Uri(_nodes.Endpoints[2]).Port;

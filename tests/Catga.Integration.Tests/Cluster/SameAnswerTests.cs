@@ -45,6 +45,7 @@ public sealed partial class SameAnswerTests : ApplicationTest
             ("unconvertible", "secret", "500"),
             ("several", Text("abc"), "502"),
             ("canceled", Text("abc"), "504"),
+            ("nested", Text("abc"), "418"),
             ("unmapped", "secret", "500"),
             ("database down", Text("abc"), "503"),
         ];
@@ -125,6 +126,8 @@ public sealed partial class SameAnswerTests : ApplicationTest
                 "unconvertible" => throw new FormatException(text),
                 "several" => throw new AggregateException(new IOException(text), new PostgresException(text, "ERROR", "ERROR", "23505")),
                 "canceled" => throw new TaskCanceledException(text, new TimeoutException(text)),
+                "nested" => throw Enumerable.Range(0, 20).Aggregate(new ArithmeticException(text), static (cause, level) =>
+                    new($"Level {level}", cause) { HelpLink = "help", Data = { ["Level"] = level } }),
                 _ => throw new InvalidOperationException(text),
             };
         }
@@ -152,6 +155,7 @@ public sealed partial class SameAnswerTests : ApplicationTest
                 DbUpdateException { InnerException: SqlException { Errors.Count: > 0 } cause } => (409, $"{cause.Number} {cause.Class}"),
                 AggregateException { InnerExceptions: [IOException, PostgresException cause] } => (502, cause.SqlState),
                 TaskCanceledException { InnerException: TimeoutException cause } => (504, cause.Message),
+                ArithmeticException => (418, $"{exception.GetBaseException().Message} {exception.Source} {exception.HelpLink} {exception.Data.Count}"),
                 _ => (0, null),
             };
             if (values is null)

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Catga.Cluster.Leadership;
 
 /// <summary>
@@ -6,9 +8,14 @@ namespace Catga.Cluster.Leadership;
 /// </summary>
 internal static class ThrownByHandler
 {
-    private const string Key = "Catga.Cluster.ThrownByHandler";
+    // A mark in Exception.Data would be visible to the caller.
+    private static readonly ConditionalWeakTable<Exception, object?> Marked = [];
 
-    public static void Mark(Exception? exception) => exception?.Data[Key] = true;
+    public static void Mark(Exception? exception)
+    {
+        if (exception is not null)
+            Marked.TryAdd(exception, null);
+    }
 
-    public static bool IsMarked(Exception exception) => exception.Data.Contains(Key);
+    public static bool IsMarked(Exception exception) => Marked.TryGetValue(exception, out _);
 }

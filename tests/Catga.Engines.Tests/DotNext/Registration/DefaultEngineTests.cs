@@ -11,6 +11,7 @@ using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using NSubstitute;
 
 namespace Catga.Engines.Tests.DotNext.Registration;
 
@@ -62,6 +63,31 @@ public sealed class DefaultEngineTests : IDisposable
         Assert.Empty(Directory.GetFileSystemEntries(_root));
     }
 
+    // WebApplicationFactory does this to a program that calls Run.
+    [Fact]
+    public async Task A_host_that_is_stopped_twice_at_once_can_be_disposed_after_either_call()
+    {
+        WebApplication node = Build("dotnext cluster");
+        await node.StartAsync(TestContext.Current.CancellationToken);
+        await node.Services.GetRequiredService<IClusterCoordinator>().WaitForLeadershipAsync(TestKit.Waiting.Deadline.Token);
+        Task[] stops = [node.StopAsync(TestContext.Current.CancellationToken), node.StopAsync(TestContext.Current.CancellationToken)];
+
+        await Task.WhenAny(stops);
+        await node.DisposeAsync();
+
+        Assert.Null(await Record.ExceptionAsync(() => Task.WhenAll(stops)));
+    }
+
+    [Fact]
+    public async Task A_host_refuses_a_mock_of_the_coordinator_and_names_the_alternative()
+    {
+        await using WebApplication node = Build("cluster mock");
+
+        Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => node.StartAsync(TestContext.Current.CancellationToken));
+
+        Assert.Contains("AddFakeEngine", refusal.Message);
+    }
+
     private static async Task RunAsync(WebApplication node)
     {
         await node.StartAsync(TestContext.Current.CancellationToken);
@@ -89,6 +115,7 @@ public sealed class DefaultEngineTests : IDisposable
                 "dotnext" => services.AddDotNextEngine(),
                 "store" => services.AddReplicatedStore(),
                 "fake" => services.AddFakeEngine(fake),
+                "mock" => services.AddSingleton(Substitute.For<IClusterCoordinator>()),
                 _ => (object)builder.WebHost.UseTestServer(),
             };
         }
