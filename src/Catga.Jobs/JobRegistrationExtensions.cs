@@ -64,7 +64,6 @@ public static class JobRegistrationExtensions
         AddOptions(services);
         return services
             .AddRequest<ChangeJob, Unit, JobChangeHandler>()
-            .AddRequest<AddRun, Unit, RunChangeHandler>()
             .AddRequest<EnqueueRun, Unit, RunChangeHandler>()
             .AddRequest<EnqueueRuns, Unit, BulkEnqueueHandler>()
             .AddRequest<EnqueueBatch, Unit, BatchHandler>()

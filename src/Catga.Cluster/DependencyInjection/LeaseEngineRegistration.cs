@@ -80,7 +80,6 @@ internal static class LeaseEngineRegistration
             Metadata = new Dictionary<string, string>(settings.Metadata, StringComparer.Ordinal),
             SessionLock = options.QuickTakeover ? (provider.GetService<ILeaseStore>() as ISessionLocks)?.Own : null,
             Database = provider.GetRequiredService<LeaseStoreChoice>().FindDatabase?.Invoke(provider),
-            ExtendsLocks = true,
         };
         return new LeaseAcquisitionPolicy(self, options.Lease);
     }

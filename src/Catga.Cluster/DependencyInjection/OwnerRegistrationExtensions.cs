@@ -72,7 +72,7 @@ public static class OwnerRegistrationExtensions
             ActivatorUtilities.CreateInstance<ClaimDrain>(provider, provider.GetRequiredService<ClaimHost>()));
         services.AddHostedService(static provider =>
             ActivatorUtilities.CreateInstance<ActiveClaimsGauge>(provider, provider.GetRequiredService<ClaimHost>()));
-        services.AddRequestHandler<YieldKey, bool, ClaimHost>().AddRequestHandler<YieldKeys, bool[], ClaimHost>();
+        services.AddRequestHandler<YieldKeys, bool[], ClaimHost>();
         services.AddSingleton<IShutdownHandOverParticipant>(
             static provider => provider.GetRequiredService<ClaimHost>());
         services.AddSingleton<IStartupCheck>(static provider => provider.GetRequiredService<ClaimHost>());

@@ -135,17 +135,6 @@ internal sealed record ForwardedCommand
     [JsonIgnore]
     public string Receiver => Owner is null ? "leader" : "owner";
 
-    /// <summary>Removes the prefixes that a node of Preview 9 adds to the message name.</summary>
-    public ForwardedCommand AsReceived()
-    {
-        string name = Owner is null ? Message : Without("owner:", Message);
-        name = Without("whole:", Fence is null ? name : Without("fenced:", name));
-        return name.Length == Message.Length ? this : this with { Message = name };
-
-        static string Without(string prefix, string name) =>
-            name.StartsWith(prefix, StringComparison.Ordinal) ? name[prefix.Length..] : name;
-    }
-
     /// <summary>Creates the HTTP context in which the services of the command find the sender's user.</summary>
     public DefaultHttpContext ToHttpContext(IServiceProvider services, CancellationToken cancellationToken) =>
         new() { RequestServices = services, RequestAborted = cancellationToken, User = User?.ToPrincipal() ?? new() };

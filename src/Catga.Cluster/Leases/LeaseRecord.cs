@@ -58,10 +58,6 @@ internal sealed record NodeDescription
     /// <summary>A hash of the server, database and schema that the node uses; null if it reports none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Guid? Database { get; init; }
-
-    /// <summary>Tells nodes of Preview 9 that this node follows the rule of <see cref="LeaseRenewalGaps"/>.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool ExtendsLocks { get; init; }
 }
 
 [JsonSerializable(typeof(LeaseRecord))]

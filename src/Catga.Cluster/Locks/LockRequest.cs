@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Catga.Cluster.Locks;
 
 /// <summary>Asks the leader to grant, renew or release a lock.</summary>
-/// <remarks>Only nodes of Preview 9 send a renewal by itself. Others send a <see cref="LockBatch"/>.</remarks>
+/// <remarks>A renewal is sent only as a part of <see cref="LockBatch"/> or <see cref="RenewLocks"/>.</remarks>
 /// <param name="Action">What the leader shall do.</param>
 /// <param name="Resource">The name of the lock.</param>
 /// <param name="Holder">Identifies one attempt to acquire the lock, and then the granted lock.</param>

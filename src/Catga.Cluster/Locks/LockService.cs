@@ -41,8 +41,6 @@ internal sealed class LockService(
         {
             if (TableOf(leadershipTerm) is not { } table)
                 return ClusterErrors.NotLeader(null);
-            if (request.Action == LockAction.Renew)
-                return new LockReply(table.TryRenew(request));
 
             table.Release(request);
             return new LockReply(IsHeld: false);

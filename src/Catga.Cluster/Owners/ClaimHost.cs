@@ -17,8 +17,7 @@ internal sealed class ClaimHost(
     ClaimMonitor monitor,
     ILogger<KeyClaim> logger,
     DrainedNodes? drained = null)
-    : IRequestHandler<YieldKey, bool>,
-    IRequestHandler<YieldKeys, bool[]>,
+    : IRequestHandler<YieldKeys, bool[]>,
     IShutdownHandOverParticipant,
     IStartupCheck,
     IDisposable
@@ -76,10 +75,6 @@ internal sealed class ClaimHost(
             throw;
         }
     }
-
-    // Preview 9 sends a single request without a batch, so a rolling upgrade from it needs this handler.
-    public async ValueTask<CatgaResult<bool>> HandleAsync(YieldKey request, CancellationToken cancellationToken) =>
-        await YieldAsync(request).ConfigureAwait(false);
 
     public async ValueTask<CatgaResult<bool[]>> HandleAsync(YieldKeys request, CancellationToken cancellationToken) =>
         await Task.WhenAll(request.Requests.Select(YieldAsync)).ConfigureAwait(false);
@@ -189,15 +184,12 @@ internal sealed class KeyClaims<TState>(ClaimHost host, string name) : IKeyClaim
 /// <param name="Resource">The name of the key's lock.</param>
 /// <param name="Claim">Identifies the claim that asks.</param>
 /// <param name="Age">How long ago that claim was made. Nodes compare ages, because their clocks differ.</param>
-[MessageName("catga.claims.yield.v1")]
-internal sealed record YieldKey(string Resource, Guid Claim, TimeSpan Age) : ICommand<bool>, IIdempotentRequest;
+internal sealed record YieldKey(string Resource, Guid Claim, TimeSpan Age);
 
 /// <summary>Asks a node to release many keys. The results are those of <see cref="YieldKey"/>.</summary>
 [MessageName("catga.claims.yields.v1")]
 internal sealed record YieldKeys(YieldKey[] Requests) : ICommand<bool[]>, ICarriesMessage, IIdempotentRequest;
 
-[JsonSerializable(typeof(YieldKey))]
 [JsonSerializable(typeof(YieldKeys))]
 [JsonSerializable(typeof(bool[]))]
-[JsonSerializable(typeof(bool))]
 internal sealed partial class ClaimJson : JsonSerializerContext;

@@ -9,7 +9,6 @@ namespace Catga.Jobs.Operating;
 /// <summary>The JSON contract of the requests that any node can send to the node that runs the jobs.</summary>
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
 [JsonSerializable(typeof(ChangeJob))]
-[JsonSerializable(typeof(AddRun))]
 [JsonSerializable(typeof(ChangeRun))]
 [JsonSerializable(typeof(ReadJobs))]
 [JsonSerializable(typeof(ReadRuns))]
@@ -68,10 +67,6 @@ internal enum JobAction
     Resume,
     RunNow,
 }
-
-/// <summary>Stores a delayed command without a queue. Only followers of Preview 9 send it.</summary>
-[MessageName("catga.jobs.add_run")]
-internal sealed record AddRun(JobRun Run) : IRequest;
 
 /// <summary>Changes a run.</summary>
 [MessageName("catga.jobs.change_run")]

@@ -15,13 +15,10 @@ internal sealed class RunChangeHandler(
     CurrentRun current,
     JobSignals signals,
     TimeProvider clock)
-    : IRequestHandler<AddRun, Unit>, IRequestHandler<EnqueueRun, Unit>, IRequestHandler<ChangeRun, Unit>
+    : IRequestHandler<EnqueueRun, Unit>, IRequestHandler<ChangeRun, Unit>
 {
     // The watchers also write a batch, so a long transaction would keep losing to them.
     private const int MaxItemsAtOnce = 100;
-
-    public ValueTask<CatgaResult<Unit>> HandleAsync(AddRun request, CancellationToken cancellationToken) =>
-        AddAsync(request.Run with { Queue = handlers.SettingsOf(request.Run).Queue }, cancellationToken);
 
     public ValueTask<CatgaResult<Unit>> HandleAsync(EnqueueRun request, CancellationToken cancellationToken) =>
         AddAsync(request.Run, cancellationToken);

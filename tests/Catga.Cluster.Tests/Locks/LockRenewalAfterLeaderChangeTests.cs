@@ -90,6 +90,8 @@ public sealed class LockRenewalAfterLeaderChangeTests : IAsyncDisposable
         Assert.DoesNotContain(_node.Log.Lines, line => line.Contains("door", StringComparison.Ordinal));
     }
 
-    private async Task<bool> IsHeldAsync(LockRequest request) =>
-        (await _node.Mediator.SendAsync<LockRequest, LockReply>(request)).Value.IsHeld;
+    private async Task<bool> IsHeldAsync(LockRequest request) => request.Action == LockAction.Renew
+        ? (await _node.Mediator.SendAsync<LockBatch, LockBatchReply>(
+            new(request.Action, request.Node!, [new(request.Resource, request.Holder, request.Token)]))).Value.Refused is []
+        : (await _node.Mediator.SendAsync<LockRequest, LockReply>(request)).Value.IsHeld;
 }

@@ -62,7 +62,7 @@ public sealed class KeyClaimTerminationTests : IDisposable
         KeyClaim claim = await host.ClaimAsync("Charger", "a", new Charger("a"), TestToken);
 
         locks.Clock.Advance(TimeSpan.FromMinutes(1));
-        await host.HandleAsync(new YieldKey(ClaimsOfNode.LockOf("Charger", "a"), Guid.NewGuid(), TimeSpan.Zero), TestToken);
+        await host.HandleAsync(new YieldKeys([new(ClaimsOfNode.LockOf("Charger", "a"), Guid.NewGuid(), TimeSpan.Zero)]), TestToken);
 
         Assert.Equal(KeyClaimEndReason.Expired, claim.EndReason);
     }

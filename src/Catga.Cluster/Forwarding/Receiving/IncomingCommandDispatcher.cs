@@ -9,7 +9,7 @@ internal sealed class IncomingCommandDispatcher(
     {
         try
         {
-            return await runner.RunAsync(command.AsReceived(), cancellationToken).ConfigureAwait(false);
+            return await runner.RunAsync(command, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
