@@ -16,10 +16,12 @@ internal sealed class EtcdClient(Func<HttpClient> createClient, IReadOnlyList<Ur
 
     private delegate AsyncUnaryCall<T> Request<T>(KV.KVClient keys, CallOptions call);
 
+    /// <summary>Reads a range of keys.</summary>
     /// <returns>Null if etcd no longer has the requested revision.</returns>
     public Task<RangeResponse?> ReadAsync(RangeRequest range, CancellationToken cancellationToken) =>
         AskAnyAsync((keys, call) => keys.RangeAsync(range, call), cancellationToken);
 
+    /// <summary>Runs a transaction.</summary>
     /// <remarks>If a member applied the change but did not respond, the next member reports a failure.</remarks>
     public async Task<TxnResponse> ChangeAsync(TxnRequest change, CancellationToken cancellationToken) =>
         (await AskAnyAsync((keys, call) => keys.TxnAsync(change, call), cancellationToken).ConfigureAwait(false))!;

@@ -56,9 +56,10 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
             _contexts.Conflicts?.RecordRetry(requestType, request);
             if (FindOuter() is { } outer)
             {
-                return await (HasSavepoints
-                    ? NestAsync(outer, requestType, request, handler, state, cancellationToken)
-                    : JoinAsync(outer, requestType, handler, state, cancellationToken)).ConfigureAwait(false);
+                return HasSavepoints
+                    ? await NestAsync(outer, requestType, request, handler, state, cancellationToken)
+                        .ConfigureAwait(false)
+                    : await JoinAsync(outer, requestType, handler, state, cancellationToken).ConfigureAwait(false);
             }
 
             RunningCommand? command =

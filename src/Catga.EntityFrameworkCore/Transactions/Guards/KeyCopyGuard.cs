@@ -4,7 +4,6 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.RegularExpressions;
 using Catga.EntityFrameworkCore.Contexts;
-using Catga.EntityFrameworkCore.Tables;
 using Catga.ResultTypes;
 using Catga.Startup;
 using Microsoft.EntityFrameworkCore;
