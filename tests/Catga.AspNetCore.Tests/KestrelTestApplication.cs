@@ -100,8 +100,12 @@ internal sealed record OpenApiOperation(JsonElement Document, JsonElement Operat
     internal string[] Statuses =>
         [.. Operation.GetProperty("responses").EnumerateObject().Select(response => response.Name)];
 
-    /// <summary>The members of the JSON object in the body.</summary>
-    internal string[] BodyMembers => [.. Body.GetProperty("properties").EnumerateObject().Select(each => each.Name)];
+    /// <summary>The members of the JSON object in the body. The schema of an optional body lists null first.</summary>
+    internal string[] BodyMembers =>
+    [
+        .. (Body.TryGetProperty("oneOf", out JsonElement choices) ? Resolve(choices[1]) : Body)
+            .GetProperty("properties").EnumerateObject().Select(each => each.Name),
+    ];
 
     internal JsonElement Body => Resolve(Operation.GetProperty("requestBody").GetProperty("content")
         .GetProperty("application/json").GetProperty("schema"));

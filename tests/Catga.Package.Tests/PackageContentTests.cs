@@ -60,19 +60,18 @@ public sealed class PackageContentTests(NuGetPackagesFixture package)
     }
 
     [Fact]
-    public void The_package_depends_only_on_abstractions_and_health_checks()
+    public void The_package_depends_only_on_its_abstractions()
     {
         IEnumerable<string> packages = Dependencies().Select(element => (string)element.Attribute("id")!);
 
-        Assert.Equal(
-            ["Catga.Abstractions", "Microsoft.Extensions.Diagnostics.HealthChecks"], packages.Order(StringComparer.Ordinal));
+        Assert.Equal(["Catga.Abstractions"], packages);
     }
 
     // With a higher version, an application that uses an earlier patch of .NET 11 would get the error NU1605.
     [Fact]
-    public void The_package_asks_for_the_lowest_versions_that_it_works_with()
+    public void The_runtime_asks_for_the_lowest_versions_that_it_works_with()
     {
-        IEnumerable<XElement> extensions = Dependencies()
+        IEnumerable<XElement> extensions = Dependencies("Catga.Runtime")
             .Where(element => ((string)element.Attribute("id")!).StartsWith("Microsoft.", StringComparison.Ordinal));
 
         Assert.All(extensions, element => Assert.Equal("11.0.0", (string?)element.Attribute("version")));

@@ -27,10 +27,10 @@ internal static class ContainedTypes
     {
         if (type.HasElementType)
             return [type.GetElementType()!];
-        if (type.IsAssignableTo(typeof(DbContext)) || type.Namespace?.Split('.')[0] is "Microsoft")
-            return [];
-        if (type.Namespace?.Split('.')[0] is nameof(System) || CatgaPackages.Contain(type))
+        if (FrameworkTypes.IsOfDotNet(type) || CatgaPackages.Contain(type))
             return type.GenericTypeArguments;
+        if (type.IsAssignableTo(typeof(DbContext)) || FrameworkTypes.Contain(type))
+            return [];
 
         try
         {

@@ -129,6 +129,6 @@ internal sealed class MessageEntities(ApplicationDatabase database, IOptions<Mes
 
     private static IEnumerable<Type> PartsOf(Type type) =>
         type.IsArray ? [type.GetElementType()!]
-        : type.Namespace?.Split('.')[0] == nameof(System) ? type.GenericTypeArguments
+        : FrameworkTypes.IsOfDotNet(type) ? type.GenericTypeArguments
         : UnserializedMemberDetector.PropertiesOf(type).Select(property => property.PropertyType);
 }

@@ -61,8 +61,7 @@ internal sealed class RunCommandSender(
         // The hold may come from a nested command that ran on another node.
         TimeSpan? hold = CurrentRun.FindHold((outcome.Exception as CatgaException)?.Error ?? outcome.Result.Error);
         active.Hold ??= hold;
-        bool isHeld = hold is not null;
-        if (outcome.Exception is { } failure && !isHeld)
+        if (outcome.Exception is { } failure && hold is null)
             JobLog.Failed(logger, failure, run.Message, run.Id);
 
         // An error after the commit, such as in the disposal of a service, must not cause another attempt.
@@ -78,7 +77,7 @@ internal sealed class RunCommandSender(
         return outcome.End == CommandOutcomeKind.NothingDone || active.CancelToken.IsCancellationRequested
             || leadership?.Lost.IsCancellationRequested == true
             ? new(run, AttemptOutcomeKind.Interrupted)
-            : isHeld && !outcome.IsCertain ? new(run, AttemptOutcomeKind.Failed)
+            : hold is not null && !outcome.IsCertain ? new(run, AttemptOutcomeKind.Failed)
             : Describe(run, target, outcome, error) with
             {
                 Result = results.Write(run, handler, error),

@@ -69,6 +69,5 @@ internal static class MassTransitNames
             ?.ConstructorArguments[0].Value as string;
 
     private static bool IsOfTheApplication(Type type) =>
-        type.Assembly != typeof(INotification).Assembly
-        && type.Namespace?.Split('.')[0] is not "System";
+        type.Assembly != typeof(INotification).Assembly && !FrameworkTypes.IsOfDotNet(type);
 }

@@ -10,12 +10,12 @@ internal static class StaticStateRule
 {
     // This counter assigns the slot numbers of chains. The chains themselves belong to containers and scopes.
     // The mark belongs to one thread, and ends with a synchronous call.
-    // The caches have facts about one assembly, one context or one JSON contract.
+    // The caches have facts about one assembly, one context, one exception or one JSON contract.
     // A substitute for the coordinator has no container, and shares nothing with another substitute.
     private static readonly string[] Allowed =
     [
         "ChainTypeIndexAllocator._takenCount", "ResentRequest._starting", "CatgaPackages.Known", "SnapshotCache.Snapshots", "JsonValueReader.Members",
-        "SubstituteCluster.Clusters",
+        "FrameworkTypes.Keys", "SubstituteCluster.Clusters", "ThrownByHandler.Marked",
     ];
 
     private static readonly string[] Changing =

@@ -10,6 +10,7 @@ public sealed class NamespaceTests
 
     [Theory]
     [InlineData("src/Catga/Unit.cs", "namespace Catga;")]
+    [InlineData("src/Catga/Outbox/Relaying/Relay.cs", "namespace Catga.Outbox;")]
     [InlineData("src/Catga.Raft/Log/Entries/Entry.cs", "namespace Catga.Raft.Log.Entries;")]
     [InlineData("src/Catga.Cluster/DependencyInjection/Registrations.cs", "namespace Catga.Cluster;")]
     [InlineData("src/Catga.Cluster/DependencyInjection/Registrations.cs", "namespace Catga.Cluster.DependencyInjection;")]
@@ -21,7 +22,6 @@ public sealed class NamespaceTests
         RuleAssert.Holds(NamespaceRule.Check([new SourceFile(path, code)]));
 
     [Theory]
-    [InlineData("src/Catga/Outbox/Relay.cs", "namespace Catga;")]
     [InlineData("src/Catga/Outbox/Relay.cs", "namespace Catga.Inbox { }")]
     [InlineData("src/Catga/Relay.cs", "namespace Catga.Outbox;")]
     [InlineData("src/Catga/Relay.cs", "namespace OpenTelemetry.Trace;")]

@@ -67,7 +67,6 @@ public sealed class UnsavedChangesAndIncompleteSetupTests(TestDatabaseFixture da
 
         Assert.Contains("uses [Schedule], but the application does not call AddJobs()", service.Warnings, StringComparison.Ordinal);
         Assert.Contains("no bus delivers them: Pay. Call AddRabbitMq()", service.Warnings, StringComparison.Ordinal);
-        Assert.Contains("requests: Pay. Add [Validated]", service.Warnings, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -4,7 +4,7 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
-/// <summary>One rule that a <see cref="UnitOfWork"/> enforces. <see cref="TransactionGuards"/> lists them all.</summary>
+/// <summary>One rule that a <see cref="UnitOfWork"/> enforces. <see cref="TransactionGuards"/> lists them.</summary>
 /// <remarks>
 /// Each attempt of a command has its own guards. A guard overrides the hooks that it needs, and throws an exception to
 /// roll the transaction back.

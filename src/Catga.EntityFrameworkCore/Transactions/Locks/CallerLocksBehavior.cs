@@ -27,7 +27,8 @@ internal static class CallerLocksBehavior
         if (!RuntimeFeature.IsDynamicCodeSupported)
             return;
 
-        catalog.Add(new OpenBehavior(typeof(CallerLocksBehavior<,>), ServiceLifetime.Scoped, BuiltInBehaviors.CallerLocks)
+        catalog.Add(new OpenBehavior(
+            typeof(CallerLocksBehavior<,>), ServiceLifetime.Scoped, BuiltInBehaviors.CallerLocks)
         {
             Applies = route => catalog.HandlersOf(route).First().Find<OneAtATimeAttribute>() is not null,
         });

@@ -19,7 +19,7 @@ internal static class BuiltInBehaviors
     /// <summary>With ASP.NET Core: every request, if any request or handler has <c>[Authorize]</c>.</summary>
     internal const int Authorization = Tracing + 1;
 
-    /// <summary>In a service: a command with an inbox and possibly custom rules, and no behavior between them.</summary>
+    /// <summary>In a service: a command with an inbox and possibly custom rules, and nothing between them.</summary>
     internal const int InvalidRepeat = Validation - 1;
 
     /// <summary>

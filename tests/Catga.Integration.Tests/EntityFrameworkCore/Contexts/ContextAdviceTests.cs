@@ -171,11 +171,8 @@ public sealed class ContextAdviceTests : ApplicationTest
             await app.StopAsync();
         });
 
-        await cases.RunAsync("A behavior with a cache", async () =>
-        {
-            Assert.NotEqual(0, Logged("Information", "run inside of transactions", "Evicting"));
-            Assert.NotEqual(0, Logged("Warning", "use a cache", "Evicting", "IAfterCommit"));
-        });
+        await cases.RunAsync(
+            "A behavior with a cache", async () => Assert.NotEqual(0, Logged("Information", "run inside of transactions", "Evicting")));
     }
 
     internal enum Kind

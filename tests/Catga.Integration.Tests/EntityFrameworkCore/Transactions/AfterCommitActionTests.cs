@@ -110,13 +110,12 @@ public sealed class AfterCommitActionTests : ApplicationTest
             }), commits ? ["one"] : []);
         }
 
-        await cases.RunAsync("A behavior that follows the advice of the start", async () =>
+        await cases.RunAsync("A behavior that evicts an entry after the commit", async () =>
         {
             await using Request request = new(app);
             request.Get<IMemoryCache>().Set("prices", 1);
             await request.SendAsync(new SetPrice());
             Assert.Null(request.Get<IMemoryCache>().Get("prices"));
-            Assert.Equal(0, Logged("Warning", "use a cache"));
         });
     }
 

@@ -3,22 +3,18 @@ using Catga.Service;
 
 namespace Catga.Integration.Tests.Service.Startup;
 
-/// <summary>The start names a command whose id the inbox does not see.</summary>
+/// <summary>Only <see cref="IIdentified"/> gives a command an ID. The name of a member means nothing.</summary>
 public sealed class UnusedMessageIdTests : ApplicationTest
 {
     [Fact]
-    public async Task Startup_reports_a_command_whose_ID_the_inbox_does_not_see()
+    public async Task A_command_can_have_a_member_named_MessageId_without_a_warning()
     {
         await StartAsync<Office>(CreateBuilder().WithDatabase().Build());
-        Assert.Equal(1, Logged("Warning", "again: Buy.", "IIdentified"));
-    }
 
-    internal sealed record Buy(Guid MessageId) : ICommand<Guid>;
+        Assert.Equal(0, Logged("Warning", nameof(DeleteChatMessage)));
+    }
 
     internal sealed record DeleteChatMessage(Guid MessageId) : ICommand<Guid>;
 
-    internal sealed class BuyHandler : Tickets<Buy>;
-
-    [NotHandledOnce]
     internal sealed class DeleteHandler : Tickets<DeleteChatMessage>;
 }

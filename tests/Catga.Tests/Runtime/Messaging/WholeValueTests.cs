@@ -166,8 +166,9 @@ public sealed partial class WholeValueTests
     public void A_null_that_its_type_omits_is_read_as_it_was_written() => AssertArrives(new Terse { Zone = null });
 
     [Fact]
-    public void A_stack_behind_an_interface_is_refused_instead_of_reversed() =>
-        Assert.Throws<NotSupportedException>(() => Send<Box<IImmutableStack<int>>>(new Box<IImmutableStack<int>>(ImmutableStack.Create(1, 2))));
+    public void A_stack_behind_an_interface_is_refused_instead_of_reversed() => Assert.Contains(
+        "does not round-trip",
+        Assert.Throws<InvalidOperationException>(() => Send<Box<IImmutableStack<int>>>(new Box<IImmutableStack<int>>(ImmutableStack.Create(1, 2)))).Message);
 
     [Fact]
     public void A_property_that_the_constructor_sets_arrives_although_read_only_ones_are_ignored()
