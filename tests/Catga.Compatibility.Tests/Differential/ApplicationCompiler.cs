@@ -23,7 +23,7 @@ internal static class ApplicationCompiler
     ];
 
     /// <summary>Compiles source files with the libraries and the source generator of one build.</summary>
-    internal static byte[] Compile(CatgaAssemblies libraries, string[] files)
+    internal static byte[] Compile(CatgaAssemblies libraries, string[] files, string? typeSuffix = null)
     {
         // A load context can load each assembly name only once.
         var source = CSharpCompilation.Create(
@@ -31,6 +31,8 @@ internal static class ApplicationCompiler
             files.Select(Parse),
             [.. Platform, .. libraries.References],
             new(OutputKind.DynamicallyLinkedLibrary, nullableContextOptions: NullableContextOptions.Enable));
+        if (typeSuffix is not null)
+            source = TypeRenamer.Rename(source, typeSuffix);
         CSharpGeneratorDriver
             .Create([libraries.CreateGenerator()], parseOptions: Language, optionsProvider: new StubAnalyzerConfigOptionsProvider())
             .RunGeneratorsAndUpdateCompilation(source, out Compilation complete, out _);

@@ -8,12 +8,14 @@ namespace Catga.Compatibility.Tests.Differential;
 /// <param name="libraries">The build.</param>
 /// <param name="servers">The database servers.</param>
 /// <param name="provider"><see cref="Sqlite"/> or <see cref="Postgres"/>.</param>
-internal sealed class ScenarioRunner(CatgaAssemblies libraries, DatabaseServersFixture servers, string provider) : IAsyncDisposable
+/// <param name="typeSuffix">What to append to the name of each type of the application.</param>
+internal sealed class ScenarioRunner(CatgaAssemblies libraries, DatabaseServersFixture servers, string provider, string? typeSuffix = null)
+    : IAsyncDisposable
 {
     internal const string Sqlite = "SQLite";
     internal const string Postgres = "PostgreSQL";
 
-    private static readonly ConcurrentDictionary<CatgaAssemblies, Type> Compiled = new();
+    private static readonly ConcurrentDictionary<(CatgaAssemblies Libraries, string? TypeSuffix), Type> Compiled = new();
 
     private readonly Dictionary<Placement, IInterpreter> _interpreters = [];
 
@@ -52,7 +54,7 @@ internal sealed class ScenarioRunner(CatgaAssemblies libraries, DatabaseServersF
 
     private async Task<IInterpreter> StartAsync(string connection, Placement placement)
     {
-        var interpreter = (IInterpreter)Activator.CreateInstance(Compiled.GetOrAdd(libraries, Compile))!;
+        var interpreter = (IInterpreter)Activator.CreateInstance(Compiled.GetOrAdd((libraries, typeSuffix), Compile))!;
         try
         {
             await interpreter.StartAsync(connection, hasFollower: placement is Placement.Leader or Placement.Follower);
@@ -69,13 +71,13 @@ internal sealed class ScenarioRunner(CatgaAssemblies libraries, DatabaseServersF
         ? $"{servers.Postgres};Database=d{Guid.NewGuid():N}"
         : $"Data Source={Path.Combine(servers.Folder, $"{Guid.NewGuid():N}")}";
 
-    private static Type Compile(CatgaAssemblies libraries)
+    private static Type Compile((CatgaAssemblies Libraries, string? TypeSuffix) build)
     {
         string folder =
             Path.Combine(Release.Repository, "tests", "Catga.Compatibility.Tests", "Differential", "Samples");
         byte[] assembly =
-            ApplicationCompiler.Compile(libraries, Directory.GetFiles(folder, "*.cs"));
-        return libraries.Load(assembly).GetTypes().Single(typeof(IInterpreter).IsAssignableFrom);
+            ApplicationCompiler.Compile(build.Libraries, Directory.GetFiles(folder, "*.cs"), build.TypeSuffix);
+        return build.Libraries.Load(assembly).GetTypes().Single(typeof(IInterpreter).IsAssignableFrom);
     }
 }
 
