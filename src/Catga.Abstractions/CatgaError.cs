@@ -30,7 +30,8 @@ public sealed record CatgaError(string Code, string Message)
     /// </param>
     /// <returns>An error with the code <see cref="CatgaErrorCodes.Invalid"/>.</returns>
     public static CatgaError Invalid(IReadOnlyDictionary<string, IReadOnlyList<string>> details) =>
-        new(CatgaErrorCodes.Invalid, $"Not valid: {string.Join(", ", details.Keys)}.") { Details = details };
+        Invalid($"Not valid: {string.Join(", ", details.Keys.Select(name => name is "" ? "the request" : name))}.")
+            with { Details = details };
 
     /// <summary>Creates an error for invalid input.</summary>
     /// <param name="message">What is wrong, and which input is valid.</param>

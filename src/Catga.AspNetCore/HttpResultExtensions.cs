@@ -1,13 +1,10 @@
 using System.Globalization;
-using System.Text.Json;
-using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Mvc;
-using JsonOptions = Microsoft.AspNetCore.Http.Json.JsonOptions;
 
 namespace Catga.AspNetCore;
 
 /// <summary>Converts results to HTTP responses, for minimal APIs and for controllers.</summary>
-public static partial class HttpResultExtensions
+public static class HttpResultExtensions
 {
     /// <summary>
     /// Returns the response with status 200, or 204 if the request has no response. Returns the error if the request
@@ -51,26 +48,6 @@ public static partial class HttpResultExtensions
     /// <summary>Returns ProblemDetails that also list the error codes of another library.</summary>
     internal static IResult ToProblem(this CatgaError error, string[] ownCodes) => new ErrorResult(error, ownCodes);
 
-    [GeneratedRegex(@"\w+(?![^\[]*\])", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
-    private static partial Regex PropertyName { get; }
-
-    /// <summary>Converts the field names of an error to the application's JSON names.</summary>
-    internal static Dictionary<string, string[]> NameDetails(
-        IReadOnlyDictionary<string, IReadOnlyList<string>> details, HttpContext context)
-    {
-        JsonNamingPolicy? names = context.RequestServices.GetRequiredService<IOptions<JsonOptions>>()
-            .Value.SerializerOptions.PropertyNamingPolicy;
-        return details
-            .GroupBy(field => ToJsonPath(field.Key, names), field => field.Value, StringComparer.Ordinal)
-            .ToDictionary(field => field.Key, field => field.SelectMany(messages => messages).ToArray());
-    }
-
-    // Such as lines[0].quantity for Lines[0].Quantity. A header, such as Idempotency-Key, keeps its name.
-    private static string ToJsonPath(string field, JsonNamingPolicy? names) =>
-        names is null || field.Contains('-')
-            ? field
-            : PropertyName.Replace(field, name => names.ConvertName(name.Value));
-
     private sealed class ErrorResult(CatgaError error, string[]? ownCodes) : IResult
     {
         public Task ExecuteAsync(HttpContext httpContext)
@@ -86,7 +63,10 @@ public static partial class HttpResultExtensions
             if (ownCodes is not null)
                 problem.Extensions["errorCodes"] = ownCodes;
             if (error.Details is not null)
-                problem.Extensions["errors"] = NameDetails(error.Details, httpContext);
+            {
+                Type? request = httpContext.GetEndpoint()?.Metadata.GetMetadata<EndpointRequestPipeline>()?.Request;
+                problem.Extensions["errors"] = ErrorFieldNames.Convert(error.Details, request, httpContext);
+            }
 
             options.CustomizeProblem?.Invoke(httpContext, error, problem);
             if (problem.Status == StatusCodes.Status503ServiceUnavailable)

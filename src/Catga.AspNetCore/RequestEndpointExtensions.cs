@@ -105,6 +105,9 @@ public static class RequestEndpointExtensions
                 typeof(TRequest).Name, EndpointAttributes.Of(route, catalog),
                 EndpointAttributes.HasOwnBehavior(route, catalog), endpoints.ServiceProvider),
         };
-        return endpoint.Map();
+        IEndpointConventionBuilder mapped = endpoint.Map();
+        return RepeatedValidation.WouldOccur(route, catalog, endpoints.ServiceProvider)
+            ? mapped.DisableValidation()
+            : mapped;
     }
 }

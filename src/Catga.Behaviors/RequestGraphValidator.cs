@@ -82,7 +82,7 @@ internal sealed class RequestGraphValidator
             return null;
 
         CatgaError refusal = CatgaError.Invalid(_errors.Take(MaxErrors)
-            .GroupBy(error => error.Field.Length == 0 ? _request.GetType().Name : error.Field, StringComparer.Ordinal)
+            .GroupBy(error => error.Field, StringComparer.Ordinal)
             .ToDictionary(
                 field => field.Key,
                 IReadOnlyList<string> (field) => [.. field.Select(error => error.Message)],

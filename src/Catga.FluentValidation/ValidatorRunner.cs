@@ -17,20 +17,15 @@ internal static class ValidatorRunner
         if (failures.Count == 0)
             return null;
 
-        CatgaError refusal = CatgaError.Invalid(DetailsOf(failures, typeof(TRequest)));
+        CatgaError refusal = CatgaError.Invalid(DetailsOf(failures));
         return failures.Count > FailureLimit.MaxFailures
             ? refusal with
                 { Message = $"{refusal.Message} Only the first {FailureLimit.MaxFailures} errors are listed." }
             : refusal;
     }
 
-    // A rule for the whole request has no property, so the name of the request is used instead.
-    private static Dictionary<string, IReadOnlyList<string>> DetailsOf(List<ValidationFailure> failures, Type request)
-    {
-        return failures
-            .Take(FailureLimit.MaxFailures)
-            .GroupBy(failure => failure.PropertyName is { Length: > 0 } name ? name : request.Name)
-            .ToDictionary(
-                field => field.Key, IReadOnlyList<string> (field) => [.. field.Select(each => each.ErrorMessage)]);
-    }
+    private static Dictionary<string, IReadOnlyList<string>> DetailsOf(List<ValidationFailure> failures) => failures
+        .Take(FailureLimit.MaxFailures)
+        .GroupBy(failure => failure.PropertyName ?? "", failure => failure.ErrorMessage, StringComparer.Ordinal)
+        .ToDictionary(field => field.Key, IReadOnlyList<string> (field) => [.. field], StringComparer.Ordinal);
 }

@@ -27,6 +27,7 @@ public sealed class MinimalApiParityTests(MinimalApiParityTests.Servers servers)
     [InlineData("/albums/7", """{"is_public":false,"COVER-TEXT":"a"}""", 200)]
     [InlineData("/albums/7", """{"isPublic":false}""", 200)]
     [InlineData("/notes/7", """{"text":"a","isPinned":true}""", 200)]
+    [InlineData("/counts/7", "{}", 200)]
     [InlineData("/shapes", """{"shape":{"$type":"Circle","radius":2}}""", 200)]
     [InlineData("/shapes", """{"shape":{"$type":"Oval"}}""", 400)]
     [InlineData("/sizes", """{"size":3}""", 200)]
@@ -67,6 +68,27 @@ public sealed class MinimalApiParityTests(MinimalApiParityTests.Servers servers)
         ["members[0].name"],
         (await servers.Mapped.SendAsync("POST", "/teams", """{"members":[{"name":"taken"}]}""")).Refused);
 
+    // A minimal API uses the names of the code.
+    [Theory]
+    [InlineData("""{"full_name":"long"}""", "full_name")]
+    [InlineData("""{"all_labels":[{"zip":"1"},{"zip":"long"}]}""", "all_labels[1].zip")]
+    [InlineData("""{"content":{"zip":"long"}}""", "content.zip")]
+    [InlineData("""{"is_empty":true}""", "")]
+    public async Task Only_Catga_names_an_invalid_field_as_the_client_has_sent_it(string body, string field) =>
+        Assert.Equal([field], (await servers.Mapped.SendAsync("POST", "/parcels", body)).Refused);
+
+    [Fact]
+    public async Task With_both_kinds_of_validation_only_that_of_Catga_runs()
+    {
+        await using KestrelTestApplication both = await KestrelTestApplication.StartAsync(
+            app => app.MapPost<AddUser>("/users"), services => Servers.Configure(services.AddValidation()));
+
+        Answer refusal = await both.SendAsync("POST", "/users", """{"name":"taken"}""");
+
+        Assert.Equal(["name"], refusal.Refused);
+        Assert.Equal(CatgaErrorCodes.Invalid, refusal.Json.GetProperty("code").GetString());
+    }
+
     [Theory]
     [InlineData("/users")]
     [InlineData("/teams")]
@@ -103,6 +125,7 @@ public sealed class MinimalApiParityTests(MinimalApiParityTests.Servers servers)
                     app.MapPost("/tags", (AddTag request) => request);
                     app.MapPost("/albums/{id}", (int id, ShareAlbum request) => request with { Id = id });
                     app.MapPost("/notes/{id}", (int id, EditNote request) => request with { Id = id });
+                    app.MapPost("/counts/{id}", (int id, SetCount request) => request with { Id = id });
                     app.MapPost("/shapes", (Draw request) => request);
                     app.MapPost("/sizes", (Resize request) => request);
                     app.MapPost("/payments", (FindPayment request) => request.Choose());
@@ -117,6 +140,8 @@ public sealed class MinimalApiParityTests(MinimalApiParityTests.Servers servers)
                     app.MapPost<AddTag>("/tags");
                     app.MapPost<ShareAlbum>("/albums/{id}");
                     app.MapPost<EditNote>("/notes/{id}");
+                    app.MapPost<SetCount>("/counts/{id}");
+                    app.MapPost<Ship>("/parcels");
                     app.MapPost<Draw>("/shapes");
                     app.MapPost<Resize>("/sizes");
                     app.MapPost<ResizeItem>("/sizes/{id}");
@@ -131,7 +156,7 @@ public sealed class MinimalApiParityTests(MinimalApiParityTests.Servers servers)
             await Mapped.DisposeAsync();
         }
 
-        private static void Configure(IServiceCollection services) => services
+        internal static void Configure(IServiceCollection services) => services
             .AddHttpContextAccessor()
             .AddScoped<TakenNames>()
             .ConfigureHttpJsonOptions(options =>
@@ -212,6 +237,21 @@ public sealed class MinimalApiParityTests(MinimalApiParityTests.Servers servers)
         public bool WasPinned => IsPinned;
     }
 
+    public sealed record SetCount(int Id, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] int Count)
+        : ICommand<SetCount>;
+
+    [JsonNamingPolicy(JsonKnownNamingPolicy.SnakeCaseLower)]
+    public sealed record Ship(
+        [MaxLength(2)] string? FullName = null, IReadOnlyList<Label>? AllLabels = null, Content? Content = null, bool IsEmpty = false)
+        : ICommand<Ship>, IValidatableObject
+    {
+        public IEnumerable<ValidationResult> Validate(ValidationContext validationContext) => IsEmpty ? [new("Nothing to ship.")] : [];
+    }
+
+    public sealed record Label([property: JsonPropertyName("zip")][MaxLength(2)] string PostalCode);
+
+    public union Content(Label, int);
+
     public closed record Shape;
 
     public sealed record Circle(int Radius) : Shape;
@@ -265,6 +305,11 @@ public sealed class MinimalApiParityTests(MinimalApiParityTests.Servers servers)
 
     [Validated]
     internal sealed class EditNoteHandler : Echo<EditNote>;
+
+    internal sealed class SetCountHandler : Echo<SetCount>;
+
+    [Validated]
+    internal sealed class ShipHandler : Echo<Ship>;
 
     [Validated]
     internal sealed class DrawHandler : Echo<Draw>;

@@ -153,7 +153,8 @@ internal sealed class BindingPlan
         {
             throw BindingProblems.AlwaysFails(
                 $"{SourceFinder.Describe(never)} cannot be read from JSON, because {never.Type.Name} is an interface "
-                + "or an abstract class. Use a class, add [JsonDerivedType] or a converter, or add [FromServices].");
+                + "or an abstract class. Use a class, add [JsonDerivedType] or a converter, or add [FromServices]. "
+                + "For a closed hierarchy, set the JSON option InferClosedTypePolymorphism.");
         }
     }
 

@@ -79,7 +79,11 @@ internal sealed class RequestActivator
     private static ConstructorInfo? ConstructorOf(Type type)
     {
         if (type.IsAbstract)
-            throw new InvalidOperationException($"{type.Name} is abstract, so no endpoint can create it.");
+        {
+            throw new InvalidOperationException(
+                $"{type.Name} is abstract, so no endpoint can create it. Map each derived type, or make {type.Name} "
+                + "the only member of a request and mark that member with [FromBody].");
+        }
 
         ConstructorInfo[] all = type.GetConstructors(Instance);
         ConstructorInfo[] open = [.. all.Where(constructor => constructor.IsPublic)];

@@ -41,11 +41,15 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
     {
         if (!IdempotencyKey.Read(context.Request).TryGetValue(out IdempotencyKey key, out CatgaError? error))
             return error.ToHttpResult();
-        if (await validation.FindRejectionAsync(command, context).ConfigureAwait(false) is { } rejection)
-            return rejection;
 
         ClientRunIdScheme scheme = new(context, PathOf(context));
         IJobScheduler jobs = context.RequestServices.GetRequiredService<IJobScheduler>();
+        if (await validation.FindRejectionAsync(command, context).ConfigureAwait(false) is { } rejection
+            && !await HasRunAsync(jobs, scheme, key, context.RequestAborted).ConfigureAwait(false))
+        {
+            return rejection;
+        }
+
         CatgaResult<Guid> enqueued = key.IsGiven && scheme.HasCallers
             ? await EnqueueForCallerAsync(jobs, command, scheme, key, context.RequestAborted).ConfigureAwait(false)
             : await EnqueueAsync(jobs, command, scheme.CreateId(key), context.RequestAborted).ConfigureAwait(false);
@@ -54,6 +58,23 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
 
         return enqueued.ToHttpResult(id => TypedResults.Accepted(
             $"{(context.Request.PathBase + context.Request.Path).ToUriComponent().TrimEnd('/')}/{id}"));
+    }
+
+    // A rule can reject a repeated command because of the data that its first run has stored.
+    private static async Task<bool> HasRunAsync(
+        IJobScheduler jobs, ClientRunIdScheme scheme, IdempotencyKey key, CancellationToken cancellationToken)
+    {
+        Guid[] ids = !key.IsGiven ? []
+            : scheme.HasCallers ? [scheme.CreateId(key), scheme.CreateAlternateId(key)]
+            : [scheme.CreateId(key)];
+        foreach (Guid id in ids)
+        {
+            CatgaResult<JobRun> found = await jobs.FindRunAsync(id, cancellationToken).ConfigureAwait(false);
+            if (found is { IsSuccess: true, Value.State: not JobRunState.Cancelled } && scheme.IsCallerOf(found.Value))
+                return true;
+        }
+
+        return false;
     }
 
     // A repeated request gets the same response as the first one, and the status endpoint reports the failure.
@@ -189,7 +210,7 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
         _ when error.Details is null => error,
         _ => error with
         {
-            Details = HttpResultExtensions.NameDetails(error.Details, context)
+            Details = ErrorFieldNames.Convert(error.Details, typeof(TCommand), context)
                 .ToDictionary(field => field.Key, field => (IReadOnlyList<string>)field.Value, StringComparer.Ordinal),
         },
     };

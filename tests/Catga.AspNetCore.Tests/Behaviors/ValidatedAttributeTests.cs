@@ -34,7 +34,7 @@ public sealed class ValidatedAttributeTests
 
     [Theory]
     [InlineData(3, 1, "First", "First must not be after Last.")]
-    [InlineData(9, 9, "BookDays", "These days are a holiday.")]
+    [InlineData(9, 9, "", "These days are a holiday.")]
     public async Task A_request_can_check_itself(int first, int last, string field, string message)
     {
         ValidationBehavior<BookDays, Unit> behavior = new();

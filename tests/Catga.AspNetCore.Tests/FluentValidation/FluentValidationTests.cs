@@ -21,7 +21,7 @@ public sealed class FluentValidationTests
 
         Assert.Equal(CatgaErrorCodes.Invalid, refused.Error?.Code);
         Assert.Equal(["A name is needed."], refused.Error!.Details!["Name"]);
-        Assert.Equal(["Book 7 keeps its name."], refused.Error.Details["Rename"]);
+        Assert.Equal(["Book 7 keeps its name."], refused.Error.Details[""]);
         Assert.Equal("Emma", renamed.Value);
     }
 

@@ -15,6 +15,9 @@ public sealed class InternalNameStabilityTests
     private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance
         | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
+    // The previous release declares these, but never sends the requests and never reads the property.
+    private static readonly string[] Unused = ["Catga.Cluster.Owners.YieldKey", "Catga.Jobs.Operating.AddRun", "ExtendsLocks"];
+
     // A node identifies a forwarded request by the name of its type.
     [Fact]
     public async Task Requests_between_nodes_keep_their_type_names()
@@ -23,7 +26,7 @@ public sealed class InternalNameStabilityTests
         string[] before = FindRequestNames(released);
 
         Assert.NotEmpty(before);
-        Assert.Empty(before.Except(FindRequestNames(today), StringComparer.Ordinal));
+        Assert.Empty(before.Except([.. FindRequestNames(today), .. Unused], StringComparer.Ordinal));
     }
 
     // The name of a type is not part of its JSON, so any type that has all the properties is a match.
@@ -35,7 +38,7 @@ public sealed class InternalNameStabilityTests
 
         Assert.Contains(before, properties => properties.Count > 5);
         Assert.Empty(before
-            .Where(properties => !after.Any(today => properties.All(today.Contains)))
+            .Where(properties => !after.Any(today => properties.Except(Unused, StringComparer.Ordinal).All(today.Contains)))
             .Select(properties => string.Join(", ", properties)));
     }
 

@@ -37,6 +37,21 @@ public sealed class BackgroundEndpointValidationTests(TestDatabaseFixture databa
     }
 
     [Fact]
+    public async Task A_retry_gets_the_same_location_although_a_rule_rejects_the_command_by_now()
+    {
+        const string Json = """{"title":"first","copies":1}""";
+        await using TestService web = await CreatePrinter().StartAsync();
+        Reply first = await web.PostAsync("/later", Json, key: "a");
+        await web.WaitForEndAsync(first);
+
+        (Reply retry, Reply other) = (await web.PostAsync("/later", Json, key: "a"), await web.PostAsync("/later", Json, key: "b"));
+
+        Assert.Equal((HttpStatusCode.Accepted, first.Location), (retry.Status, retry.Location));
+        Assert.Equal(HttpStatusCode.BadRequest, other.Status);
+        Assert.Equal(["audit", "handler"], web.CallLog, StringComparer.Ordinal);
+    }
+
+    [Fact]
     public async Task The_validation_runs_neither_the_handler_nor_other_behaviors()
     {
         await using TestService web = await CreatePrinter().StartAsync();
@@ -45,7 +60,7 @@ public sealed class BackgroundEndpointValidationTests(TestDatabaseFixture databa
 
         Assert.Equal("succeeded", status.Text("state"));
         Assert.Equal(["audit", "handler"], web.CallLog, StringComparer.Ordinal);
-        }
+    }
 
     [Fact]
     public async Task A_member_that_would_make_every_request_fail_is_rejected_at_startup()
@@ -67,7 +82,7 @@ public sealed class BackgroundEndpointValidationTests(TestDatabaseFixture databa
         await WarnAsync<OptionalFile>();
         await WarnAsync<Required<IFormFile[]>>();
         await WarnAsync<NestedFile>();
-        }
+    }
 
     [Fact]
     public async Task A_file_that_is_not_stored_with_its_command_stops_startup()
@@ -158,7 +173,8 @@ public sealed class BackgroundEndpointValidationTests(TestDatabaseFixture databa
     internal sealed record Print(string Title, [Range(1, 9)] int Copies) : ICommand<string>, IValidatableObject
     {
         public IEnumerable<ValidationResult> Validate(ValidationContext validationContext) =>
-            Title == "taken" && validationContext.GetService<ISender>() is not null
+            (Title == "taken" && validationContext.GetService<ISender>() is not null)
+            || (Title == "first" && validationContext.GetRequiredService<CallLog>().Contains("handler"))
                 ? [new("The title is taken.", [nameof(Title)])]
                 : [];
     }

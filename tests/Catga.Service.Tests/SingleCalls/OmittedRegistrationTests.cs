@@ -37,9 +37,10 @@ public sealed class OmittedRegistrationTests(TestDatabaseFixture databases)
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
+    // As in a minimal API, annotations have no effect until the application asks for their validation.
     public static TheoryData<string> Parts =>
     [
-        .. Steps.Select(step => step.Name), "AddDbContext", "UseCatga",
+        .. Steps.Select(step => step.Name).Except(["[Validated]"]), "AddDbContext", "UseCatga",
         "CatgaOutbox", "CatgaReplies", "CatgaFences", "CatgaLeases", "CatgaJobs", "CatgaJobRuns", "CatgaWork", "CatgaWorkers",
     ];
 

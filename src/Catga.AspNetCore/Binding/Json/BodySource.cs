@@ -16,11 +16,14 @@ internal sealed class BodySource(RequestMember member, JsonContract json, TextSo
     private readonly Lazy<JsonTypeInfo> _type = new(() => json.Of(member));
 
     internal override bool IsRequired =>
-        Member.IsRequired && (needsValueTypes || Member.Parameter is null || !Member.Type.IsValueType
+        Member.IsRequired && !OmitsZero && (needsValueTypes || Member.Parameter is null || !Member.Type.IsValueType
             || (json.RefusesNull && !RequiredParameters.CanOmit(Member.Name, Member.Type)
                 && !RequiredParameters.IsOmittedOnPurpose(Member.Declaration, Member.Type, json.Options)));
 
     internal bool IsAlsoInQuery => query is not null;
+
+    private bool OmitsZero => Member is { Parameter: not null, IsJsonIgnored: false }
+        && RequiredParameters.IsOmittedOnPurpose(Member.Declaration, Member.Type, json.Options);
 
     internal override ValueTask<MemberValue> ReadAsync(RequestInput input)
     {
