@@ -9,4 +9,7 @@ namespace Catga.Compatibility.Tests.Differential;
 public enum IntendedChanges
 {
     None = 0,
+
+    /// <summary>The errors 7908 and 7910 have the code 7907.</summary>
+    SharedCode = 1,
 }

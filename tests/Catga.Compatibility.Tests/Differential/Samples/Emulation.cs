@@ -9,4 +9,12 @@ class Emulation(Journal journal)
     public IntendedChanges Applied { get; private set; }
 
     private bool IsEnabled => journal.Scenario.EmulatesChanges;
+
+    public string ReplaceCodes(string observed)
+    {
+        string replaced = IsEnabled ? observed.Replace("CATGA7908", "CATGA7907").Replace("CATGA7910", "CATGA7907") : observed;
+        if (replaced != observed)
+            Applied |= IntendedChanges.SharedCode;
+        return replaced;
+    }
 }

@@ -30,7 +30,7 @@ class Journal(Scenario scenario)
     /// <summary>The source of the token of the top-level command.</summary>
     public CancellationTokenSource Cancellation { get; set; } = new();
 
-    public void Observe(string source, string value) => Observations.Add(new(Attempt, source, value));
+    public void Observe(string source, string value) => Observations.Add(new(Attempt, source, Emulation.ReplaceCodes(value)));
 }
 
 class RunningSend(Step step)

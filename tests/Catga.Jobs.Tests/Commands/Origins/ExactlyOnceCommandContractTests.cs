@@ -245,7 +245,7 @@ public abstract class ExactlyOnceCommandContractTests(BankFixture banks, Registr
 
     // The individual calls add no exception handler, and the test server throws where Kestrel returns 500.
     private bool IsThrownToTestServer(OriginTestCase cell, FirstAttemptOutcome outcome) =>
-        registration != Registration.Service && cell is { Origin: MessageOrigin.MappedEndpoint, Bank.SetUp: SetUp.DatabaseAlone }
+        registration != Registration.Service && cell.Origin == MessageOrigin.MappedEndpoint
         && outcome.Failure == $"thrown {Locked}";
 
     private static TimeSpan? LimitOf(OriginTestCase cell) => cell.Expected switch
